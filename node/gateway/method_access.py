@@ -88,6 +88,9 @@ class Access:
     Args:
         by_topic: the param `topic` decides, as `callers.check_topic` says.
         names_officer: an office counts only if the param `officer` is the caller's account.
+        shows_work: an owner who is an officer on duty calls by that office, and is also shown the records of
+            other members that are their work. For any other owner, `callers.find_viewer` is not None.
+        list_shown: finds the members for the log in an officer's answer, where the params do not name them.
         if_books_public: it shows nothing but the ledger, so anyone may call it if the books are public.
         small_groups: finds what to withhold from a public total, as `small_groups.py` says.
     """
@@ -99,7 +102,9 @@ class Access:
     owner: Owner | None = None
     offices: tuple[str, ...] = ()
     names_officer: bool = False
+    shows_work: bool = False
     log: Log = Log.VIEW
+    list_shown: Callable[[Any], Iterable[int | None]] | None = None
     auditor: AuditRule | None = None
     if_books_public: bool = False
     small_groups: Callable[[View, Any, dict[str, Any]], dict[str, Any] | None] | None = None
@@ -119,6 +124,8 @@ class Access:
         if self.by_topic:
             yield "anyone, for a public topic; an account, for its own topic"
         yield from (ground.text for ground in (self.public_case, self.audience, self.owner) if ground)
+        if self.shows_work:
+            yield "for other people's records, that account only as an officer on duty"
         if self.offices:
             listed = ", ".join(f"`{office}`" for office in self.offices)
             officer = "any officer" if ANY_OFFICE in self.offices else f"an officer ({listed})"

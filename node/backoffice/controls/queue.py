@@ -21,7 +21,7 @@ from protocol.contracts.controls import records as controls
 from protocol.contracts.controls.duties import DUTIES, get_tiers
 from protocol.contracts.controls.officers import Officers
 from protocol.contracts.controls.requests import list_needs
-from protocol.contracts.controls.roles import ELECTED
+from protocol.contracts.controls.roles import ELECTED, SUPERVISORS
 from protocol.contracts.lending import applications
 from protocol.contracts.lending.product_records import get_product
 from protocol.contracts.lending.records import APPROVALS, get_loan
@@ -131,15 +131,26 @@ def is_involved(item: Item, account: Address) -> bool:
     return account in (item.maker, *item.approvals, *item.eligible)
 
 
-def select_items(view: View, items: Iterable[Item], reader: Address) -> list[Item]:
-    """Return the items that an account may see, without other members' figures where it is only a subject.
+def may_read_item(view: View, officers: Officers, item: Item, reader: Address) -> bool:
+    """Return whether an account may read an item in full.
 
-    The programs of `multisig` may be those of a private group, so only their signers see them.
+    The programs of `multisig` may be those of a private group, so only their signers see them. A stopped
+    officer sees what they have signed, and as a supervisor the requests, since a stop leaves the veto.
     """
-    sees_all, selected = is_overseer(Officers(view), reader), []
+    if item.source == PROGRAM:
+        return is_involved(item, reader)
+    if is_stopped(view, reader):
+        may_veto = item.source == REQUEST and reader in officers.list_holders(SUPERVISORS)
+        return may_veto or reader in (item.maker, *item.approvals)
+    return is_involved(item, reader) or is_overseer(officers, reader)
+
+
+def select_items(view: View, items: Iterable[Item], reader: Address) -> list[Item]:
+    """Return the items that an account may see, without other members' figures where it is only a subject."""
+    officers, selected = Officers(view), []
     for item in items:
         own = [stake for stake in item.stakes if stake.parties[:1] == (reader,)]
-        if is_involved(item, reader) or (sees_all and item.source != PROGRAM):
+        if may_read_item(view, officers, item, reader):
             selected.append(item)
         elif own and item.source == REQUEST:
             is_all_own = len(own) == len(list_calls(item.program))

@@ -9,6 +9,7 @@ from node.common.i18n.message import _
 from node.common.journal.memo_text import format_line
 from protocol.contracts.assets import receipts
 from protocol.contracts.assets.receipts import Receipt, ReceiptId
+from protocol.contracts.restrictions import is_stopped
 from protocol.contracts.teller.records import REVERSALS
 from protocol.contracts.tills import CASHIERS
 from protocol.contracts.treasury.records import TREASURER
@@ -32,7 +33,7 @@ def list_pending_cash(at: StateAtTime) -> Iterator[SharedReminder]:
         stage = f"day {at.today}"
         facts: dict[str, int | str] = {"hold": row.hold, "item": f"count-{row.hold}"}
         work = Reminder("cash", str(row.hold), stage, text, f"coop cash confirm {row.hold}", facts=facts)
-        yield SharedReminder(work, frozenset(tellers))
+        yield SharedReminder(work, frozenset(one for one in tellers if not is_stopped(view, one)))
         if row.day < at.today:
             treasurers = at.list_holders(TREASURER) - tellers
             yield SharedReminder(Reminder("cash", str(row.hold), stage, text, facts=facts), treasurers)

@@ -26,6 +26,7 @@ from protocol.contracts.lending.records import APPROVALS, Loan, get_loan
 from protocol.contracts.members.records import BOARD, OFFICES, find_by_account, get_member
 from protocol.contracts.multisig import records as multisig
 from protocol.contracts.multisig.signers import find_rule, get_policy
+from protocol.contracts.restrictions import is_stopped
 from protocol.contracts.shares.transfers import TRANSFERS
 from protocol.contracts.surplus import records as surplus
 from protocol.contracts.treasury import bookings
@@ -212,7 +213,8 @@ def _list_transfers(at: StateAtTime) -> Iterator[SharedReminder]:
             "transfer", f"{member}.{class_}", f"day {at.today}", text, command, facts={"member": member}
         )
         parties = {get_member(at.view, one).account for one in (member, row.receiver)}
-        yield SharedReminder(reminder, (at.list_holders(BOARD) | {*Officers(at.view).founders}) - parties)
+        founders = {one for one in Officers(at.view).founders if not is_stopped(at.view, one)}
+        yield SharedReminder(reminder, (at.list_holders(BOARD) | founders) - parties)
 
 
 def _list_pending(at: StateAtTime) -> Iterator[SharedReminder]:

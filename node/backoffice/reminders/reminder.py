@@ -8,7 +8,7 @@ from typing import Final, NamedTuple
 from node.common.i18n.dates import say_day, say_time
 from node.common.i18n.message import Message
 from protocol.contracts import auth, policies
-from protocol.contracts.restrictions import find_account_of_key
+from protocol.contracts.restrictions import find_account_of_key, is_stopped
 from protocol.money import compute_day, compute_midnight
 from protocol.types import Address
 from protocol.vm.contract import Registry, compute_contract_address
@@ -78,16 +78,17 @@ class StateAtTime:
 
     @cached_property
     def officers(self) -> dict[Address, list[str]]:
-        """Return the roles of all who hold one."""
+        """Return the roles of all who hold one and are not stopped."""
         found: dict[Address, list[str]] = {}
         for key, _ in auth.ROLES.scan(self.view):
             holder, role = auth.ROLES.parts(key)
             assert isinstance(holder, bytes) and isinstance(role, str)
-            found.setdefault(Address(holder), []).append(role)
+            if not is_stopped(self.view, holder):
+                found.setdefault(Address(holder), []).append(role)
         return found
 
     def list_holders(self, *roles: str) -> frozenset[Address]:
-        """List who holds one of some roles."""
+        """List who holds one of some roles and is not stopped."""
         return frozenset(holder for holder, held in self.officers.items() if set(roles) & set(held))
 
     def list_signers(self, policy: policies.Policy) -> frozenset[Address]:

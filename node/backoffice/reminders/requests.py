@@ -10,10 +10,12 @@ from node.wallet.activation import list_letter_keys
 from protocol.contracts import auth, recovery
 from protocol.contracts.acts import DutyKind
 from protocol.contracts.controls.errors import ControlsError
+from protocol.contracts.controls.officers import Officers
 from protocol.contracts.controls.records import REQUESTS, Need, Request
 from protocol.contracts.controls.requests import list_needs
 from protocol.contracts.controls.roles import SUPERVISORS
 from protocol.contracts.members.records import find_by_account
+from protocol.contracts.restrictions import is_stopped
 from protocol.types import Address
 
 
@@ -65,7 +67,8 @@ def _warn_subjects(number: int, row: Request, needs: list[Need]) -> Iterator[Sha
 
 def _tell_officers(at: StateAtTime, number: int, row: Request, needs: list[Need]) -> Iterator[SharedReminder]:
     about = next((need for need in needs if need.parties), None)
-    supervisors = at.list_holders(SUPERVISORS) - {need.parties[0] for need in needs if need.parties}
+    with_veto = frozenset(Officers(at.view).list_holders(SUPERVISORS))  # A stop leaves the veto.
+    supervisors = with_veto - {need.parties[0] for need in needs if need.parties}
     if about is None:
         text = _("Request {n} has been filed; you can veto it", n=number)
     else:
@@ -81,7 +84,7 @@ def _tell_officers(at: StateAtTime, number: int, row: Request, needs: list[Need]
     command = f"coop approvals show {number}"
     if row.code == ControlsError.SIGNATURES:
         text = _("Request {n} is awaiting your approval", n=number)
-        officers = frozenset(one for need in needs for one in need.eligible)
+        officers = frozenset(one for need in needs for one in need.eligible if not is_stopped(at.view, one))
     elif row.code != ControlsError.WAIT:
         text = _("Your request {n} could not be carried out", n=number)
         officers = frozenset({row.maker})

@@ -139,10 +139,9 @@ async def get_finding(call: Call, params: FindingParams) -> FindingFile:
         if node := _find_node(call, view):
             recipients.append(Recipient(call.name(node[0]), to_hex(node[1].public_key)))
         notes = _list_notes(call, view, row)
+        digests = () if is_stopped(view, own) else (row.text, row.answer)
     envelopes = [
-        to_hex(one)
-        for digest in (row.text, row.answer)
-        for one in _read_envelopes(call, params.finding, digest, own)
+        to_hex(one) for digest in digests for one in _read_envelopes(call, params.finding, digest, own)
     ]
     return FindingFile(write_finding(call, params.finding, row), recipients, envelopes, notes)
 

@@ -12,6 +12,7 @@ from node.gateway.method_access import Access
 from node.gateway.methods.param_types import AddressParam, Hex, Number, Params
 from node.gateway.pending_items import Offer
 from node.gateway.permissions import owners
+from node.gateway.permissions.callers import find_viewer
 from node.gateway.permissions.common import PUBLIC
 from node.gateway.schemas import Form
 from node.gateway.service import Call
@@ -155,6 +156,8 @@ async def offer(call: Call, params: ClaimParams) -> Offered:
 
 async def list_claims(call: Call, params: OfficerParams) -> ClaimList:
     """List the claims that an officer can complete; to a registrar also those that lack their account."""
+    if find_viewer(call) is not None:
+        return ClaimList([])
     officer, items = parse_network_address(params.officer, call.facts.hrp), []
     with call.view() as view:
         _drop_finished(call, view)
@@ -229,6 +232,11 @@ METHODS: tuple[Method[Any], ...] = (
         ClaimList,
         "Activations that wait for a teller.",
         list_claims,
-        access=Access(owner=owners.account_in("officer"), if_books_public=True),
+        access=Access(
+            owner=owners.OFFICER,
+            shows_work=True,
+            list_shown=lambda page: [one.member for one in page.items],
+            if_books_public=True,
+        ),
     ),
 )

@@ -22,7 +22,8 @@ from node.gateway.methods.loan_appraisal import AppraisalForm, show_appraisal
 from node.gateway.methods.param_types import AddressParam, HeightParam, Number, Params
 from node.gateway.methods.teller import can_split
 from node.gateway.permissions import owners
-from node.gateway.permissions.common import ACCOUNT_HOLDERS, OWN_ADDRESS
+from node.gateway.permissions.callers import find_viewer
+from node.gateway.permissions.common import ACCOUNT_HOLDERS
 from node.gateway.schemas import Form
 from node.gateway.service import Call
 from node.wallet.activation import DESK
@@ -232,7 +233,8 @@ class Work(Form):
 
 
 async def get_work(call: Call, params: WorkParams) -> Work:
-    """List what waits for the offices that an account holds."""
+    """List what waits for the offices that an account holds. Off duty, it gets only its roles and till."""
+    sees_others = find_viewer(call) is None
     officer, asset = parse_network_address(params.officer, call.facts.hrp), params.asset
     # The newest state, whatever the height of the body: the waiting room only goes forward.
     with call.store.view() as state:
@@ -244,10 +246,13 @@ async def get_work(call: Call, params: WorkParams) -> Work:
                 read_query(call, state, query_cashier.question(officer, asset)), call.facts.hrp
             )
             work.headroom = compute_headroom(call, view, officer, asset)
+            work.can_split = can_split(view)
+        if not sees_others:
+            return work
+        if work.till is not None:
             waiting, name = list_cash(call, view, asset), call.name(officer)
             work.cash = [one for one in waiting if one.is_in != (one.cashier == name)][:TASKS_MAX]
             work.own_pending = [one for one in waiting if one.is_in and one.cashier == name][:TASKS_MAX]
-            work.can_split = can_split(view)
         if auth.REGISTRAR in roles or BOARD in roles:
             work.applicants = list(islice(list_applicants(call, view), TASKS_MAX))
         if BOARD in roles:
@@ -256,6 +261,11 @@ async def get_work(call: Call, params: WorkParams) -> Work:
             work.loans = list(islice(_list_applications(call, view, officer, asset), TASKS_MAX))
             work.payments = list(islice(_list_payments(call, state, officer, asset), TASKS_MAX))
     return work
+
+
+def _list_members(work: Work) -> Iterator[int | None]:
+    yield from (one.member_number for one in (*work.cash, *work.own_pending))
+    yield from (one.member for one in (*work.applicants, *work.loans, *work.payments, *work.recoveries))
 
 
 def compute_headroom(call: Call, view: View, cashier: Address, asset: int) -> Headroom:
@@ -301,12 +311,13 @@ async def list_served(call: Call, params: AuditParams) -> ServedPage:
 
 async def get_waiting(call: Call, params: CashParams) -> CashPage:
     """List the cash that waits at a teller's counter, or for a member."""
+    sees_others = find_viewer(call) is None
     address = call.name(parse_network_address(params.address, call.facts.hrp))
     with call.view() as view:
         found = [
             one
             for one in list_cash(call, view, params.asset)
-            if address in (one.member, one.cashier) and one.hold > params.after
+            if (address == one.member or (sees_others and address == one.cashier)) and one.hold > params.after
         ]
     return CashPage(found[:TASKS_MAX], found[TASKS_MAX - 1].hold if len(found) > TASKS_MAX else None)
 
@@ -430,7 +441,7 @@ METHODS: tuple[Method[Any], ...] = (
         Work,
         "What waits for the offices of an account.",
         get_work,
-        access=Access(owner=owners.account_in("officer"), if_books_public=True),
+        access=Access(owner=owners.OFFICER, shows_work=True, list_shown=_list_members, if_books_public=True),
     ),
     Method(
         "desk_findMember",
@@ -447,7 +458,12 @@ METHODS: tuple[Method[Any], ...] = (
         ServedPage,
         "Who acts at one desk alone, for auditors.",
         list_served,
-        access=Access(owner=owners.account_in("officer"), if_books_public=True),
+        access=Access(
+            offices=(AUDITOR, BOARD),
+            names_officer=True,
+            list_shown=lambda page: [one.member for one in page.items],
+            if_books_public=True,
+        ),
     ),
     Method(
         "assets_waiting",
@@ -455,7 +471,12 @@ METHODS: tuple[Method[Any], ...] = (
         CashPage,
         "Cash that waits, of a teller or a member.",
         get_waiting,
-        access=OWN_ADDRESS,
+        access=Access(
+            owner=owners.ADDRESS,
+            shows_work=True,
+            list_shown=lambda page: [one.member_number for one in page.items],
+            if_books_public=True,
+        ),
     ),
     Method(
         "assets_getCashiers", AssetParams, Cashiers, "Who gives cash.", get_cashiers, access=ACCOUNT_HOLDERS

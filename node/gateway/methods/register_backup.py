@@ -240,6 +240,8 @@ _TEXTS: Final = {
     "members": "member numbers",
     "commitments": "of records in the register",
 }
+_REGISTRARS: Final = Access(owner=owners.OFFICER._replace(text="a registrar who is named as `officer`"))
+"""`_check_registrar` tests the role, since clients expect its error `auth.role`."""
 METHODS: tuple[Method[Any], ...] = (
     Method(
         "backup_listRegisters",
@@ -248,7 +250,7 @@ METHODS: tuple[Method[Any], ...] = (
         "For a registrar: the recovery key, and the sealed registers that this node has.",
         list_registers,
         _ERRORS,
-        access=Access(owner=owners.account_in("officer")),
+        access=_REGISTRARS,
     ),
     Method(
         "backup_putRegister",
@@ -259,7 +261,7 @@ METHODS: tuple[Method[Any], ...] = (
         (*_ERRORS, "backup.no_recovery_key", "backup.bad_upload", "rpc.too_large", "signin.wrong_key"),
         Scope.SUBMIT,
         _TEXTS,
-        access=Access(owner=owners.account_in("officer")),
+        access=_REGISTRARS,
     ),
     Method(
         "backup_readRegister",
@@ -268,7 +270,7 @@ METHODS: tuple[Method[Any], ...] = (
         "For a registrar: a part of a sealed register, in base64.",
         read_register,
         (*_ERRORS, "backup.no_register"),
-        access=Access(owner=owners.account_in("officer")),
+        access=_REGISTRARS,
         param_texts=_TEXTS,
     ),
     Method(
@@ -278,7 +280,7 @@ METHODS: tuple[Method[Any], ...] = (
         "For a registrar: the accounts of member numbers.",
         find_accounts,
         ("auth.role",),
-        access=Access(owner=owners.account_in("officer")),
+        access=_REGISTRARS,
         param_texts=_TEXTS,
     ),
     Method(
@@ -288,7 +290,7 @@ METHODS: tuple[Method[Any], ...] = (
         "For a registrar: the commitments whose records have been erased.",
         find_erased,
         ("auth.role",),
-        access=Access(owner=owners.account_in("officer")),
+        access=_REGISTRARS,
         param_texts=_TEXTS,
     ),
 )

@@ -14,8 +14,7 @@ from node.gateway.dispatch import Method
 from node.gateway.method_access import ANY_OFFICE, Access
 from node.gateway.methods.books import Day, parse_day
 from node.gateway.methods.param_types import AddressParam, Number, Params
-from node.gateway.permissions import owners
-from node.gateway.permissions.offices import MANAGER
+from node.gateway.permissions.offices import ACCOUNTING, AUDITOR, CASHIER, MANAGER
 from node.gateway.schemas import Form
 from node.gateway.service import Call
 from protocol.contracts.allocation import Part, Target, is_target
@@ -268,6 +267,7 @@ def _find_today(call: Call) -> int:
     return compute_day(call.now(), call.facts.genesis.utc_offset_seconds)
 
 
+_TILL_CHECKERS: Final = (AUDITOR, *ACCOUNTING)
 METHODS: tuple[Method[Any], ...] = (
     Method(
         "teller_getCustomer",
@@ -284,7 +284,12 @@ METHODS: tuple[Method[Any], ...] = (
         TillReceipts,
         "The cash deposits of a till, for its teller, treasurers, directors, supervisors and auditors.",
         list_receipts,
-        access=Access(owner=owners.account_in("officer"), if_books_public=True),
+        access=Access(
+            offices=(CASHIER, *_TILL_CHECKERS),
+            names_officer=True,
+            list_shown=lambda page: [one.member_number for one in page.items],
+            if_books_public=True,
+        ),
         param_texts={
             "teller": "whose till it is",
             "day": "only the receipts of this day, in the co-op's calendar",
@@ -298,6 +303,11 @@ METHODS: tuple[Method[Any], ...] = (
         MemberClaims,
         "What members owe for reversed deposits, for treasurers, directors, supervisors and auditors.",
         list_claims,
-        access=Access(owner=owners.account_in("officer"), if_books_public=True),
+        access=Access(
+            offices=_TILL_CHECKERS,
+            names_officer=True,
+            list_shown=lambda page: [one.member for one in page.items],
+            if_books_public=True,
+        ),
     ),
 )

@@ -12,11 +12,12 @@ from node.common.i18n.message import _
 from node.common.journal.postings import decode_posting, format_day
 from node.common.rpc_errors import RpcFailure
 from node.gateway.dispatch import Method
-from node.gateway.method_access import Access
+from node.gateway.method_access import Access, Log
 from node.gateway.methods.books import Day, StatementParams, load_period
 from node.gateway.methods.param_types import AddressParam, Number, Params
 from node.gateway.methods.teller import checks_tills
 from node.gateway.permissions import owners
+from node.gateway.permissions.callers import find_viewer
 from node.gateway.schemas import Form
 from node.gateway.service import Call
 from node.store.journal import find_first_whole_day
@@ -73,8 +74,9 @@ async def get_day(call: Call, params: TillDayParams) -> TillDay:
     """Show a day of a till to its own teller, and to those who check tills."""
     officer = parse_network_address(params.officer, call.facts.hrp)
     teller = parse_network_address(params.teller, call.facts.hrp)
+    sees_others = find_viewer(call) is None
     with call.view() as view:
-        if officer != teller and not checks_tills(view, officer):
+        if officer != teller and not (sees_others and checks_tills(view, officer)):
             raise RpcFailure("rpc.not_yours", method="teller_getDay")
         if CASHIERS.get(view, CASHIERS.key(teller, params.asset)) is None:
             raise RpcFailure("assets.no_till", rule="assets.till", limit="-", actual=params.teller)
@@ -165,7 +167,7 @@ METHODS: tuple[Method[Any], ...] = (
         "A day of a till with its count, for its teller, treasurers, directors, supervisors and auditors.",
         get_day,
         ("assets.no_till",),
-        access=Access(owner=owners.account_in("officer"), if_books_public=True),
+        access=Access(owner=owners.OFFICER, shows_work=True, log=Log.NEVER, if_books_public=True),
         param_texts={"teller": "whose till it is", "day": "in the co-op's calendar; today when left out"},
     ),
 )

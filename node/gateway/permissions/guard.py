@@ -17,7 +17,7 @@ from node.gateway.method_access import Access
 from node.gateway.permissions.callers import check_topic, find_signed_in, reads_everything
 from node.gateway.permissions.engagements import read_engaged
 from node.gateway.permissions.office_reads import ERRORS as OFFICE_ERRORS
-from node.gateway.permissions.office_reads import is_open_to, log_token_call, read_by_office
+from node.gateway.permissions.office_reads import is_on_duty, is_open_to, log_token_call, read_by_office
 from node.gateway.permissions.owners import ADDRESS
 from node.gateway.permissions.small_groups import hide_small_groups, sees_small_groups
 from node.gateway.service import Call
@@ -53,7 +53,7 @@ def find_ground(call: Call, access: Access, params: Any) -> Ground | None:
     if own is None or (access.names_officer and not ADDRESS.owns(call, own, params.officer)):
         return None
     if access.owner and access.owner.owns(call, own, getattr(params, access.owner.param)):
-        return Ground.OPEN
+        return Ground.OFFICE if access.shows_work and is_on_duty(call, own) else Ground.OPEN
     if access.audience:
         with call.view() as view:
             if access.audience.includes(view, own):
@@ -82,5 +82,5 @@ def guard(method: Method[Call]) -> Method[Call]:
         return result
 
     errors = ["rpc.not_yours", *(["reader.outside", "reader.no_log"] if access.auditor else [])]
-    errors += OFFICE_ERRORS if access.offices else ()
+    errors += OFFICE_ERRORS if access.offices or access.shows_work else ()
     return replace(method, run=guarded, errors=tuple(dict.fromkeys((*method.errors, *errors))))

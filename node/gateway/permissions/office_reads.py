@@ -31,16 +31,21 @@ _NUMBER_PARAMS: Final = {"member": MEMBER, "loan": LOAN, "account": ACCOUNT}
 
 
 def is_open_to(call: Call, account: Address, access: Access) -> bool:
-    """Return whether an account's offices open a method. A stopped officer opens no sensitive one."""
+    """Return whether an account's offices open a method. A stopped officer opens none."""
     if not access.offices:
         return False
     with call.view() as view:
-        if access.is_sensitive and is_stopped(view, account):
+        if is_stopped(view, account):
             return False
         return any(
             office in access.offices or ANY_OFFICE in access.offices
             for office in list_offices(call, view, account)
         )
+
+
+def is_on_duty(call: Call, account: Address) -> bool:
+    """Return whether the caller holds an office, is not stopped, and has signed in with a key fit for it."""
+    return _is_key_allowed(call) and is_open_to(call, account, Access(offices=(ANY_OFFICE,)))
 
 
 async def read_by_office(call: Call, officer: Address, method: Method[Call], params: Any) -> Any:
@@ -54,6 +59,11 @@ async def read_by_office(call: Call, officer: Address, method: Method[Call], par
         check_key(call)
     if access.log in (Log.NEVER, Log.NAMES):
         return await method.run(call, params)
+    if access.list_shown:
+        result = await method.run(call, params)
+        if shown := set(filter(None, access.list_shown(result))):
+            await log_reading(call, method.name, shown, is_repeated=access.log is Log.VIEW)
+        return result
     members = _list_members(call, params)
     call.service.officer_views.count(officer, members, call.now())
     await log_reading(call, method.name, members, is_repeated=access.log is Log.VIEW)
@@ -66,10 +76,14 @@ def check_key(call: Call) -> None:
     Raises:
         RpcFailure: staff.needs_passkey.
     """
+    if not _is_key_allowed(call):
+        raise RpcFailure("staff.needs_passkey")
+
+
+def _is_key_allowed(call: Call) -> bool:
     proof = call.caller.proof
     is_browser_key = proof is not None and p256.SCHEMES.get(proof.public_key[0]) == p256.SCHEME_DEVICE
-    if is_browser_key and not call.service.site.staff_browser_keys:
-        raise RpcFailure("staff.needs_passkey")
+    return not is_browser_key or call.service.site.staff_browser_keys
 
 
 async def log_reading(call: Call, method: str, members: Iterable[int], *, is_repeated: bool = False) -> None:

@@ -6,7 +6,7 @@ A transaction belongs to every account that it touched, and `redaction.py` says 
 from collections.abc import Callable
 from typing import Any, Final, TypeAlias, TypeVar
 
-from node.backoffice.controls.queue import is_involved, is_overseer, read_request
+from node.backoffice.controls.queue import may_read_item, read_request
 from node.client.json_values import from_hex, parse_network_address
 from node.gateway.method_access import Owner
 from node.gateway.permissions.engagements import list_engagements
@@ -115,7 +115,7 @@ def _handles_request(call: Call, own: Address, value: Any) -> bool:
         row = REQUESTS.get(view, REQUESTS.key(value)) if U48.holds(value) else None
         if row is None:
             return Officers(view).is_officer(own)  # An officer may learn that it has left the queue.
-        return is_overseer(Officers(view), own) or is_involved(read_request(view, value, row), own)
+        return may_read_item(view, Officers(view), read_request(view, value, row), own)
 
 
 def _is_transaction(call: Call, own: Address, value: str) -> bool:
@@ -154,6 +154,7 @@ def signers_of(param: str) -> Owner:
 
 
 ADDRESS: Final = account_in("address")
+OFFICER: Final = account_in("officer")
 MEMBER: Final = Owner("the member", "member", _is_member)
 ESTATE: Final = Owner("the member, or after their death the executor or a director", "member", _handles_exit)
 LOAN: Final = Owner("the borrower", "loan", _is_row_of(LOANS))

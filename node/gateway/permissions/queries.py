@@ -130,7 +130,7 @@ QUERIES: Final = {
     "controls_requests": OVERSIGHT,
     "controls_requestsAbout": _RESTRICTIONS,
     "controls_stop": Access(
-        audience=audiences.MEMBERS_AND_OFFICERS, owner=owners.account_in("officer"), if_books_public=True
+        audience=audiences.MEMBERS_AND_OFFICERS, owner=owners.OFFICER, if_books_public=True
     ),
     "controls_stops": MEMBERS_AND_OFFICERS,
     "controls_voucher": OVERSIGHT,

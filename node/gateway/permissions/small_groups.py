@@ -22,6 +22,7 @@ from protocol.contracts.audit.readers import find_other_office
 from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.lending import records as lending
 from protocol.contracts.lending.product_records import PRODUCTS
+from protocol.contracts.restrictions import is_stopped
 from protocol.contracts.savings import records as savings
 from protocol.vm.view import View
 
@@ -47,7 +48,7 @@ def sees_small_groups(call: Call) -> bool:
         if own := find_signed_in(call):
             with call.view() as view:
                 office = find_other_office(call.facts.registry, view, own)
-                return bool(office or list_engagements(call, view, own))
+                return bool((office and not is_stopped(view, own)) or list_engagements(call, view, own))
     return False
 
 

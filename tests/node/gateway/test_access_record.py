@@ -43,7 +43,8 @@ LEGEND = """\
 # impostor   a director who names the teller as `officer`
 # audit:X    an auditor whose engagement has the scope X
 #
-# "logged" is once for two equal calls, and "logged twice" is each time. "partly" omits small groups.
+# "logged" is once for two equal calls, and "logged twice" is each time. "partly" omits small groups, and
+# "own part" omits the work of an office.
 """
 OWNER = who("tumaini")
 HOLDERS = "teller custodian registrar treasurer committee loan_officer manager director supervisor"
@@ -123,8 +124,9 @@ def make_records(town):
 
 
 class Answer(table.Form):
-    """What the guard reads of a statement or a list."""
+    """Whose own part a method would show, and what the guard reads of a statement or a list."""
 
+    viewer: bytes | None
     rows: tuple = ()
     items: tuple = ()
     last_row: int = 0
@@ -132,7 +134,7 @@ class Answer(table.Form):
 
 
 async def answer(call, params):
-    return Answer()
+    return Answer(callers.find_viewer(call))
 
 
 class Recorder:
@@ -163,17 +165,20 @@ class Recorder:
         self.service.officer_views = OfficerViews()
         self.log.clear()
         try:
-            if await method.run(call, method.params(**params)) == "partly":
+            if (found := await method.run(call, method.params(**params))) == "partly":
                 return "partly"
         except RpcFailure as failure:
             assert failure.entry.slug in ("rpc.not_yours", "reader.outside"), (method.name, kind)
             return "refused"
+        if method.access.shows_work and found.viewer:
+            return "own part"
         if self.log:
             await method.run(call, method.params(**params))
         return ("allowed", "logged", "logged twice")[len(self.log)]
 
     async def describe(self, method, books):
-        guarded, outcomes = guard.guard(replace(method, run=answer)), {}
+        access = replace(method.access, list_shown=method.access.list_shown and (lambda answer: [6]))
+        guarded, outcomes = guard.guard(replace(method, run=answer, access=access)), {}
         for kind in self.callers:
             outcomes.setdefault(await self.try_as(kind, guarded), []).append(kind)
         return "".join(

@@ -27,7 +27,7 @@ class Log(Enum):
     ALWAYS = "always"
     """A search or an export."""
     NAMES = "names"
-    """A look-up of names. Every screen makes these, so only those with the token are logged."""
+    """A look-up of names. Every screen makes these, so `office_reads.log_names` logs them in batches."""
 
 
 class PublicCase(NamedTuple):

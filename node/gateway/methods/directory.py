@@ -21,7 +21,7 @@ from node.gateway.methods.param_types import AddressParam, Number, Params
 from node.gateway.permissions import engagements, owners
 from node.gateway.permissions.common import DOCUMENT_READERS
 from node.gateway.permissions.office_reads import log_reading
-from node.gateway.permissions.offices import BOOKKEEPER, STAFF
+from node.gateway.permissions.offices import SEARCHING, STAFF
 from node.gateway.schemas import Form
 from node.gateway.service import Call
 from protocol.contracts.directory.entries import (
@@ -37,7 +37,6 @@ from protocol.contracts.members.records import find_by_account, find_member
 from protocol.types import Address
 from protocol.vm.view import View
 
-NAMES_MAX: Final = 200
 DOCUMENTS_PAGE_ROWS: Final = 50
 
 Digest: TypeAlias = Annotated[str, msgspec.Meta(pattern="^0x[0-9a-f]{64}$")]
@@ -118,24 +117,6 @@ async def search(call: Call, params: DirectorySearchParams) -> DirectoryMatches:
     if member is not None and persons[0].member is None:
         persons[0].member = number  # The membership ended before the account had a file.
     return DirectoryMatches(persons, total)
-
-
-class DirectoryNamesParams(Params):
-    """Accounts and member numbers."""
-
-    accounts: Annotated[list[AddressParam], msgspec.Meta(max_length=NAMES_MAX)] = msgspec.field(
-        default_factory=list
-    )
-    members: Annotated[list[Number], msgspec.Meta(max_length=NAMES_MAX)] = msgspec.field(default_factory=list)
-
-
-async def get_names(call: Call, params: DirectoryNamesParams) -> list[DirectoryName]:
-    """Name some accounts, and those of some member numbers that exist."""
-    await call.service.directory.refresh()
-    with call.view() as view:
-        members = [find_member(view, number) for number in params.members]
-    accounts = [read_account(call, address) for address in params.accounts]
-    return list_named(call, [*accounts, *[member.account for member in members if member is not None]])
 
 
 # --- a record
@@ -372,8 +353,6 @@ async def get_status(call: Call, params: NoParams) -> DirectoryStatus:
 
 _TEXTS: Final = {
     "text": "part of a name, or a whole member number, phone number or ID number",
-    "accounts": "addresses of accounts",
-    "members": "member numbers",
     "topic": "only those that were filed under this topic",
     "offset": "so many of the newest are left out",
     "commitment": "digest of the note or attachment",
@@ -386,16 +365,7 @@ METHODS: tuple[Method[Any], ...] = (
         "For staff: find people by name, member number, phone number or ID.",
         search,
         ("directory.loading",),
-        access=Access(offices=(BOOKKEEPER, *STAFF), log=Log.ALWAYS, auditor=engagements.DIRECTORY),
-        param_texts=_TEXTS,
-    ),
-    Method(
-        "directory_getNames",
-        DirectoryNamesParams,
-        list[DirectoryName],
-        "For staff: the names and member numbers of accounts.",
-        get_names,
-        access=Access(offices=(ANY_OFFICE,), log=Log.NAMES),
+        access=Access(offices=SEARCHING, log=Log.ALWAYS, auditor=engagements.DIRECTORY),
         param_texts=_TEXTS,
     ),
     Method(

@@ -10,8 +10,9 @@ from typing import Any
 from node.client.json_values import choice_json
 from node.gateway.directory_access import find_names
 from node.gateway.dispatch import Method
+from node.gateway.method_access import Access
 from node.gateway.methods.param_types import AddressParam, Params
-from node.gateway.permissions.common import OWN_ADDRESS
+from node.gateway.permissions import owners
 from node.gateway.schemas import Form
 from node.gateway.service import Call
 from protocol.contracts.lending.product_records import get_product
@@ -154,6 +155,6 @@ METHODS: tuple[Method[Any], ...] = (
         "A member's guarantees, the guarantors of their loans, and the requests that wait for their answer.",
         list_all,
         ("members.unknown_member",),
-        access=OWN_ADDRESS,
+        access=Access(owner=owners.ADDRESS),
     ),
 )

@@ -17,8 +17,8 @@ from node.gateway.method_access import Access
 from node.gateway.methods.books import Day, parse_day
 from node.gateway.methods.directory import list_named
 from node.gateway.methods.param_types import AddressParam, Number, Params
-from node.gateway.permissions import engagements
-from node.gateway.permissions.common import ACCOUNT_HOLDERS, OWN_ADDRESS
+from node.gateway.permissions import engagements, owners
+from node.gateway.permissions.common import ACCOUNT_HOLDERS
 from node.gateway.permissions.offices import READ_ALL
 from node.gateway.schemas import Form
 from node.gateway.service import Call
@@ -236,6 +236,6 @@ METHODS: tuple[Method[Any], ...] = (
         "Which readers have read rows of a member at this node.",
         list_readings,
         ("members.unknown_member", "reader.no_log"),
-        access=OWN_ADDRESS,
+        access=Access(owner=owners.ADDRESS),
     ),
 )

@@ -106,6 +106,18 @@ async def log_reading(call: Call, method: str, members: Iterable[int], *, is_rep
         views.note_logged((officer, method, numbers), now)
 
 
+async def log_names(call: Call, officer: Address, method: str, members: Iterable[int]) -> None:
+    """Log the names that an officer has been given, in one call or in many, once they exceed a screen.
+
+    Raises:
+        RpcFailure: reader.no_log.
+    """
+    views = call.service.officer_views
+    if due := views.count_names(officer, members):
+        await log_reading(call, method, due, is_repeated=True)
+        views.note_names_logged(officer, due)
+
+
 async def log_token_call(call: Call, method: Method[Call], params: Any) -> None:
     """Log a call with the token as that of an officer, unless it shows nothing but the ledger.
 

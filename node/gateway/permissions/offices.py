@@ -35,6 +35,8 @@ ACCOUNTING: Final = (TREASURER, *READ_ALL)
 BANKING: Final = (BOOKKEEPER, *ACCOUNTING)
 STAFF: Final = (CASHIER, DESK, REGISTRAR, LOAN_OFFICER, COMMITTEE, TREASURER, COMPLIANCE, *READ_ALL)
 """Who opens the file of one member at a time."""
+SEARCHING: Final = (BOOKKEEPER, *STAFF)
+"""Who searches the member directory, and may therefore know any member's name."""
 
 
 def list_offices(call: Call, view: View, account: Address) -> list[str]:

@@ -12,8 +12,9 @@ from node.client.json_values import from_hex, to_hex
 from node.client.signers import sign_proof
 from node.gateway import directory_access, directory_service, officer_views
 from node.gateway.directory_service import OWN_UPLOADS_MAX, PAYEE_LOOKUPS_MAX
-from node.gateway.methods.directory import DOCUMENTS_PAGE_ROWS, NAMES_MAX
+from node.gateway.methods.directory import DOCUMENTS_PAGE_ROWS
 from node.gateway.methods.directory_uploads import PART_BYTES_MAX, RECORDS_AT_ONCE_MAX, TAGS_AT_ONCE_MAX
+from node.gateway.methods.staff.people import NAMES_MAX
 from node.wallet.kyc_vault import Vault
 from protocol.addresses import format_address
 from protocol.contracts.audit.records import Scope

@@ -11,7 +11,8 @@ from node.client.signers import sign_proof
 from node.common.rpc_errors import RpcFailure
 from node.gateway import officer_views
 from node.gateway.access import Caller, Trust
-from node.gateway.methods.staff.frame import EXPORT_COLUMNS_MAX, PEOPLE_MAX
+from node.gateway.methods.staff.frame import EXPORT_COLUMNS_MAX
+from node.gateway.methods.staff.people import PEOPLE_MAX
 from node.gateway.officer_views import MEMBER_VIEWS_MAX, REPEAT_SECONDS, VIEW_WINDOW_SECONDS
 from node.gateway.permissions import callers, office_reads
 from node.gateway.sign_in import Proof

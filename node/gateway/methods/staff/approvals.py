@@ -36,6 +36,7 @@ from node.gateway.next_block import make_block
 from node.gateway.permissions.common import DOCUMENT_READERS
 from node.gateway.permissions.office_reads import is_open_to, log_reading
 from node.gateway.permissions.offices import MANAGER
+from node.gateway.redaction import Parties
 from node.gateway.schemas import Form, read_words
 from node.gateway.service import Call
 from protocol.chain.receipt import Receipt
@@ -44,7 +45,7 @@ from protocol.contracts.controls.officers import Officers
 from protocol.contracts.directory.entries import Named
 from protocol.contracts.directory.records import COOP
 from protocol.contracts.lending.overrides import REASONS
-from protocol.contracts.members.records import find_by_account
+from protocol.contracts.members.records import MEMBER, find_by_account
 from protocol.errors import Code
 from protocol.types import Address, Gas, TxId
 from protocol.vm.execute import Outcome
@@ -255,6 +256,30 @@ async def _explain(call: Call, item: Item, outcome: Outcome | None) -> dict[str,
 def list_worklist(call: Call, at: StateAtTime, reader: Address) -> list[Task]:
     """List what waits, as an officer sees it."""
     return list_tasks(at, call.service.waiting.list_applications(at.view), reader, _sees_all(at.view, reader))
+
+
+async def list_work_parties(call: Call, reader: Address) -> set[Address]:
+    """List everybody who appears in an officer's worklist or its history."""
+    trail, found = await _read_trail(call), set[Address | None]()
+    with open_moment(call) as at:
+        parties, items = Parties(call, at.view), [task.item for task in list_worklist(call, at, reader)]
+        items += [task.item for item in items for task in _list_carried(call, at, item)]
+        for item in items:
+            found.update(item.approvals, item.eligible, _walk_parties(parties, item))
+            found.update(*[parties.of_value(MEMBER, one) for one in list_admitted(call, item, reader)])
+        for _, record in _list_decided(at.view, trail, reader):
+            filed = read_application(at, record.number) if record.source == LOAN else record
+            found.update(record.signed, _walk_parties(parties, filed))
+            found.add(record.decision.by if record.decision else None)
+    return set(filter(None, found))
+
+
+def _walk_parties(parties: Parties, item: Item | Record) -> Iterator[Address | None]:
+    yield item.maker
+    yield from (party for stake in item.stakes for party in stake.parties)
+    for made in filter(None, map(name_call, list_calls(item.program) if item.program else ())):
+        for field in made.method.arguments:
+            yield from parties.of_value(field.kind, unwrap(made.arguments[field.name]))
 
 
 def _sees_all(view: View, reader: Address) -> bool:

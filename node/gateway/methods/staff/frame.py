@@ -6,27 +6,21 @@ from typing import Annotated, Any, Final
 
 import msgspec
 
-from node.backoffice.directory.reading import find_member_number
 from node.backoffice.list_export import ColumnKind, list_members, read_list
 from node.client.json_values import parse_network_address
 from node.common.i18n.message import Translator, _
 from node.common.journal.model import ExportContext
-from node.gateway.directory_access import find_names, has_directory
+from node.gateway.directory_access import has_directory
 from node.gateway.dispatch import Method
 from node.gateway.method_access import ANY_OFFICE, Access, Log
-from node.gateway.methods.param_types import AddressParam, Number, Params
+from node.gateway.methods.param_types import AddressParam, Params
 from node.gateway.permissions.common import OWN_ADDRESS
 from node.gateway.permissions.office_reads import check_key, log_reading
 from node.gateway.permissions.offices import list_offices
 from node.gateway.schemas import Form
 from node.gateway.service import Call
-from protocol.contracts.bank.records import ACCOUNTS
-from protocol.contracts.controls.officers import Officers
-from protocol.contracts.members.records import BOARD, find_by_account, find_member
-from protocol.types import Address
+from protocol.contracts.members.records import find_by_account
 
-PEOPLE_MAX: Final = 500
-"""Accounts, and member numbers, in one call."""
 EXPORT_COLUMNS_MAX: Final = 40
 
 _Label = Annotated[str, msgspec.Meta(max_length=200)]
@@ -45,32 +39,6 @@ class StaffSession(Form):
     member: int | None
     offices: list[str]
     has_directory: bool
-
-
-class PeopleParams(Params):
-    """People, by account or by member number."""
-
-    accounts: Annotated[list[AddressParam], msgspec.Meta(max_length=PEOPLE_MAX)] = msgspec.field(
-        default_factory=list
-    )
-    members: Annotated[list[Number], msgspec.Meta(max_length=PEOPLE_MAX)] = msgspec.field(
-        default_factory=list
-    )
-
-
-class StaffPerson(Form):
-    """An account; `name` is nil without a record in the directory, and `office` is one that it holds."""
-
-    address: str
-    member: int | None
-    name: str | None
-    office: str | None
-
-
-class StaffPeople(Form):
-    """People; a number that no member has is left out."""
-
-    items: list[StaffPerson]
 
 
 class ExportColumn(Params):
@@ -104,27 +72,6 @@ async def get_session(call: Call, params: SessionParams) -> StaffSession:
         return StaffSession(call.name(account), find_by_account(view, account), offices, has_directory(call))
 
 
-async def get_people(call: Call, params: PeopleParams) -> StaffPeople:
-    """Return the numbers, accounts and names of the people in a list."""
-    accounts = [parse_network_address(text, call.facts.hrp) for text in params.accounts]
-    with call.view() as view:
-        numbers = {found.account: number for number in params.members if (found := find_member(view, number))}
-        accounts += numbers
-        officers, names = Officers(view), find_names(call, accounts)
-        # Nobody keeps an account that was linked without a custodian, so it goes by its own name.
-        names |= {
-            one.holder: one.terms.name for __, one in ACCOUNTS.scan(view) if one.terms.custodian is None
-        }
-
-        def describe(account: Address) -> StaffPerson:
-            is_board = account in officers.founders or officers.is_founding(account)
-            office = BOARD if is_board else next(iter(officers.roles.get(account, ())), None)
-            member = numbers.get(account) or find_member_number(view, account)
-            return StaffPerson(call.name(account), member, names.get(account), office)
-
-        return StaffPeople([describe(account) for account in dict.fromkeys(accounts)])
-
-
 async def export_list(call: Call, params: ListExportParams) -> Workbook:
     """Make a workbook of a list, and log whose rows it has."""
     columns = [(column.heading, column.kind) for column in params.columns]
@@ -152,15 +99,6 @@ METHODS: tuple[Method[Any], ...] = (
         get_session,
         ("staff.needs_passkey",),
         access=OWN_ADDRESS,
-    ),
-    Method(
-        "staff_getPeople",
-        PeopleParams,
-        StaffPeople,
-        "Member numbers, accounts and names of the people in a list, for officers.",
-        get_people,
-        access=Access(offices=(ANY_OFFICE,), log=Log.NAMES),
-        param_texts={"accounts": "addresses of accounts", "members": "member numbers"},
     ),
     Method(
         "staff_exportList",

@@ -17,6 +17,7 @@ from node.gateway.methods.staff import (
     members,
     payouts,
     payroll,
+    people,
     products,
     reports,
     surplus,
@@ -26,6 +27,7 @@ from node.gateway.methods.staff import (
 
 STAFF_METHODS: Final[tuple[Method[Any], ...]] = (
     *frame.METHODS,
+    *people.METHODS,
     *members.METHODS,
     *till.METHODS,
     *approvals.METHODS,

@@ -13,7 +13,8 @@ const PEOPLE_MAX = 500;
 const PAUSE_MS = 200;
 
 /**
- * @typedef {{address?: string, member?: number | null, name?: string | null, office?: string | null}} Person
+ * @typedef {{address?: string, member?: number | null, name?: string | null, office?: string | null,
+ *   hasRecord?: boolean}} Person
  * @typedef {Person | string | number} Reference a person, the address of their account, or their member number
  * @typedef {Person & {phone?: string | null, born?: number | null}} Match `born` is the year of birth
  */
@@ -210,7 +211,7 @@ export function searchField({ id, label, choose, isWrong, includesStaff = false 
   const state = searches.get(id) ?? searches.set(id, { text: '', includesStaff }).get(id);
   const pick = (one) => {
     searches.delete(id);
-    remember({ address: one.address, member: one.member, name: one.name });
+    remember({ address: one.address, member: one.member, name: one.name, hasRecord: one.hasRecord });
     choose(one);
     redraw();
   };

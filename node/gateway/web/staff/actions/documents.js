@@ -60,7 +60,7 @@ export const uploadNote = async (text, about = {}) => readKept(await call('direc
  */
 export async function findConcerned(people) {
   await loadPeople(people);
-  return people.map(findPerson).find(({ name }) => name)?.address;
+  return people.map(findPerson).find(({ name, hasRecord }) => name || hasRecord)?.address;
 }
 
 /** The sentence of a call that puts a note or a file on file. */

@@ -30,6 +30,7 @@ from node.backoffice.directory.items import (
     Original,
     V,
     Version,
+    fit_extension,
     make_item,
 )
 from node.backoffice.directory.reading import Current
@@ -155,7 +156,7 @@ def check_attachment_size(size: int) -> None:
 def draft_attachment(
     account: Address | None, name: str, data: bytes, topic: str = "", original: Original | None = None
 ) -> Draft:
-    """Draft an attachment about a member, or about nobody. A KYC record is kept whatever its type."""
+    """Draft an attachment about a member, or about nobody. A KYC record keeps any name and type."""
     check_attachment_size(len(data))
     media_type = next((found for start, found in _MEDIA_TYPES.items() if data.startswith(start)), None)
     if original is not None and (media_type is None or original.parts > 1):
@@ -164,6 +165,8 @@ def draft_attachment(
         raise refuse_field("data", _("the file must be a JPEG, a PNG or a PDF"))
     name = clean_text("name", name, FIELD_CHARS_MAX)
     check_filled("name", name)
+    if original is None:
+        name = fit_extension(name, media_type)
     body = Document(
         clean_text("topic", topic, FIELD_CHARS_MAX), name=name, media_type=media_type, original=original
     )

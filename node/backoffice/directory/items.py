@@ -7,13 +7,14 @@ An item says whose it is and of what kind, so an entry in another file that name
 nothing.
 """
 
+import re
 import secrets
 from dataclasses import dataclass
 from typing import Annotated, Final, Generic, TypeVar
 
 import msgspec
 
-from node.backoffice.directory.details import Contacts, Details
+from node.backoffice.directory.details import FIELD_CHARS_MAX, Contacts, Details
 from node.wallet.kyc_vault import SALT_BYTES
 from protocol import crypto
 from protocol.contracts.directory.records import ATTACHMENTS_MAX, EntryKind
@@ -63,6 +64,22 @@ class Original(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     parts: Annotated[int, msgspec.Meta(ge=1, le=ATTACHMENTS_MAX)] = 1
 
 
+_EXTENSIONS: Final = {"image/jpeg": (".jpg", ".jpeg"), "image/png": (".png",), "application/pdf": (".pdf",)}
+_ANY_EXTENSION: Final = re.compile(r"\.[A-Za-z][A-Za-z0-9]{0,4}$")
+
+
+def fit_extension(name: str, media_type: str) -> str:
+    """Return a file's name with the extension of its type, by which a computer decides how to open it.
+
+    A file of an unknown type keeps its whole name, followed by `.bin`.
+    """
+    if (extensions := _EXTENSIONS.get(media_type)) is None:
+        return f"{name}.bin"
+    if name.lower().endswith(extensions):
+        return name
+    return _ANY_EXTENSION.sub("", name)[: FIELD_CHARS_MAX - len(extensions[0])] + extensions[0]
+
+
 class Document(msgspec.Struct, frozen=True, omit_defaults=True):
     """The body of a note, which has a text, or of an attachment, whose file is the item's data."""
 
@@ -71,6 +88,11 @@ class Document(msgspec.Struct, frozen=True, omit_defaults=True):
     name: str = ""
     media_type: str = ""
     original: Original | None = None
+
+    @property
+    def file_name(self) -> str:
+        """Return the name under which an attachment is safe to save; a note has none."""
+        return self.name and fit_extension(self.name, self.media_type)
 
 
 @dataclass(frozen=True, slots=True)

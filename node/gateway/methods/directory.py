@@ -214,7 +214,10 @@ def _fill(call: Call, files: Files, account: Address, record: DirectoryRecord) -
 
 
 class DirectoryDocument(Form):
-    """A note, which has a text, or an attachment, which has a name. `isMissing`: this node lacks it."""
+    """A note, which has a text, or an attachment, which has a name. `isMissing`: this node lacks it.
+
+    Save an attachment as `fileName`, whose extension is that of its type.
+    """
 
     commitment: str
     account: str | None
@@ -226,6 +229,7 @@ class DirectoryDocument(Form):
     topic: str
     text: str
     name: str
+    file_name: str
     media_type: str
     size: int
     original: Original | None

@@ -34,7 +34,7 @@ from node.gateway.dispatch import Method, Scope
 from node.gateway.method_access import ANY_OFFICE, Access, Log
 from node.gateway.methods.directory import Digest, DirectoryPerson, SearchText, list_persons, read_account
 from node.gateway.methods.param_types import AddressParam, Params
-from node.gateway.permissions.offices import REGISTRAR
+from node.gateway.permissions.offices import REGISTRAR, caller_holds
 from node.gateway.schemas import Form
 from node.gateway.service import Call
 from node.wallet.kyc_vault import PEPPER_BYTES, plain_number
@@ -275,6 +275,8 @@ class DirectoryAttachmentParams(Params):
 async def put_attachment(call: Call, params: DirectoryAttachmentParams) -> DirectoryUpload | None:
     """Take a part of a file, which may be sent again, and store the file with its last part."""
     directory, subject = call.service.directory, _read_subject(call, params.account)
+    if params.original is not None and not caller_holds(call, REGISTRAR):
+        raise refuse_field("original", _("only a registrar may file a KYC record"))
     drafts.check_attachment_size(params.size)
     await directory.refresh()
     with open_files(call):  # A node without the directory takes no part either.
@@ -311,10 +313,10 @@ _TEXTS: Final = {
     "numbers": "ID numbers as they are written",
     "text": "at most 2,000 characters",
     "topic": "what it is about, such as loan 3",
-    "name": "of the file",
+    "name": "of the file; it gets the extension of the file's type",
     "size": "of the whole file, in bytes",
     "offset": "of the part, in bytes",
-    "original": "for a part of a KYC record, which may be of any type: its commitment, salt, part and parts",
+    "original": "for a part of a registrar's KYC record, of any type: its commitment, salt, part and parts",
     "data": "the part, in base64",
 }
 METHODS: tuple[Method[Any], ...] = (

@@ -5,7 +5,7 @@ from base64 import b64decode, b64encode
 
 import pytest
 
-from node.backoffice.directory.details import Contacts, Details
+from node.backoffice.directory.details import FIELD_CHARS_MAX, Contacts, Details
 from node.backoffice.directory.items import ATTACHMENT_BYTES_MAX, NOTE_CHARS_MAX, RECORD_BYTES_MAX
 from node.client.directory_calls import read_calls
 from node.client.json_values import from_hex, to_hex
@@ -475,3 +475,37 @@ def test_an_officer_uploads_only_so_much_in_a_day(office, monkeypatch):
     assert put_note("till2")["calls"]
     office.coop.run(seconds=DAY)
     assert put_note("till")["calls"]
+
+
+def file_attachment(office, who, name, data, **params):
+    upload = office.attach(who, data, name=name, account=office.at(TUMAINI), **params)
+    assert office.sign(who, upload).code == 0
+    return office.ask("d0", "directory_getDocument", commitment=upload["commitment"])
+
+
+def test_an_attachment_gets_the_extension_of_its_type(office):
+    for given, data, expected in (
+        ("id.html", b"%PDF-<p>This is a web page.", "id.pdf"),
+        ("id.png.exe", PNG, "id.png.png"),
+        ("Payslip 2026.03", b"%PDF-1.7", "Payslip 2026.03.pdf"),
+        ("身份证.JPEG", b"\xff\xd8\xff", "身份证.JPEG"),
+        ("x" * FIELD_CHARS_MAX, PNG, "x" * (FIELD_CHARS_MAX - 4) + ".png"),
+    ):
+        found = file_attachment(office, "till", given, data)
+        assert found["name"] == expected
+        assert (found["fileName"], b64decode(found["data"])) == (expected, data)
+
+
+def test_an_attachment_that_was_stored_with_another_extension_is_saved_with_that_of_its_type(
+    office, monkeypatch
+):
+    monkeypatch.setattr("node.backoffice.directory.drafts.fit_extension", lambda name, media_type: name)
+    found = file_attachment(office, "till", "id.html", b"%PDF-<p>This is a web page.")
+    assert (found["name"], found["fileName"]) == ("id.html", "id.pdf")
+
+
+def test_only_a_registrar_files_an_attachment_of_any_type_as_a_kyc_record(office):
+    original = {"commitment": to_hex(DOC), "salt": to_hex(DOC)}
+    assert office.attach("till", b"MZ", name="id.exe", original=original) == "directory.bad_field"
+    found = file_attachment(office, "reg", "id.tiff", b"II*\0", original=original)
+    assert (found["name"], found["fileName"]) == ("id.tiff", "id.tiff.bin")

@@ -271,7 +271,7 @@ async def get_vouchers(call: Call, params: VouchersParams) -> list[Voucher]:
             entry = find_document(view, from_hex(digest))
         one = find_description(call, entry.commitment) if entry and entry.account == COOP else None
         if one is not None:
-            found.append(Voucher(digest, one.text or one.topic, one.name))
+            found.append(Voucher(digest, one.text or one.topic, one.file_name))
         await call.work.turn()
     return found
 

@@ -239,7 +239,7 @@ def _walk_digests(value: Value) -> Iterator[bytes]:
 
 def _read_documents(call: Call, filed: list[Named]) -> list[WorkDocument]:
     return [
-        WorkDocument(to_hex(entry.commitment), body.text, body.name)
+        WorkDocument(to_hex(entry.commitment), body.text, body.file_name)
         for entry in dict.fromkeys(filed)
         if (body := find_description(call, entry.commitment))
     ]

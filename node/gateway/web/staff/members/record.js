@@ -121,7 +121,7 @@ const fetchDocument = ({ commitment }) => call('directory_getDocument', { commit
  */
 export function documentsPanel(file, documents) {
   if (!documents || file.record.state === 'erased') return null;
-  const save = async (one) => download(one.name, decodeBase64((await fetchDocument(one)).data));
+  const save = async (one) => download(one.fileName, decodeBase64((await fetchDocument(one)).data));
   const content = (one) => {
     if (one.isMissing) return h('p.soft', t('members.document.missing'));
     return one.kind === 'note'

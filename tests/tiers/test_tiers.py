@@ -18,6 +18,7 @@ from tests.tiers.durations import (
     Duration,
     Plan,
     Tier,
+    get_file,
     merge,
     read_durations,
     write_durations,
@@ -146,6 +147,25 @@ def test_an_essential_test_always_runs_and_uses_up_the_budget_whichever_files_ar
     write_durations(project / DURATIONS, MEASURED | {unit: too_long})
     assert names() == {"marked", "process", "cluster"}
     assert names("tests/test_sample.py") == {"process", "cluster"}
+
+
+def test_the_essential_tests_of_this_project_are_in_the_system_tier_and_count_against_its_budget():
+    files = [str(path) for path in ROOT.glob("tests/**/test_*.py") if b"mark.essential" in path.read_bytes()]
+
+    def collect(tier):
+        command = run.build_pytest_command(*run.parse([tier, "-n0", "--co", "-q", "-m", "essential", *files]))
+        done = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=True)
+        return {line for line in done.stdout.splitlines() if "::" in line}
+
+    marked = collect("--all")
+    assert marked and marked == collect("--system")
+    listed = {
+        name for name, one in read_durations(ROOT / DURATIONS).items() if one.earliest is Tier.ESSENTIAL
+    }
+    missing = {
+        get_file(name) for name in marked if not {name, f"{get_file(name)}::(shared, essential)"} & listed
+    }
+    assert not missing, f"Run scripts/test --record-durations {' '.join(sorted(missing))}"
 
 
 def test_only_what_is_not_fast_is_listed() -> None:

@@ -214,5 +214,6 @@ def report_newer(found: list[Newer], tr: Callable[[str], str]) -> tuple[list[dic
     if not found:
         lines.append(tr("The co-op is running the latest contract versions that this software provides."))
     elif not all(one.is_decided or one.needs_own_vote for one in found):
+        lines.append(tr("The board can adopt them: coop network upgrade"))
         lines.append(tr("Any member can put them to a vote: coop upgrades propose"))
     return rows, "\n".join(lines)

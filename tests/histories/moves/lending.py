@@ -8,6 +8,7 @@ from protocol.contracts.lending.product_options import OPTIONS
 from protocol.contracts.lending.product_records import PRODUCTS, EarlyRule, get_product
 from protocol.contracts.lending.queries import query_offer
 from protocol.contracts.lending.records import LOANS, PLANS, LoanStatus, get_state
+from protocol.contracts.lending.rules import LendingRules
 from protocol.contracts.periods import Unit
 from protocol.contracts.security.records import list_guarantees
 from protocol.finance.schedule import Method
@@ -126,9 +127,9 @@ def _pick_loan(history, *statuses):
 
 
 def _open_book(history, number, loan):
-    view, version = history.view, history.coop.running.by_name["lending"].version
+    view, rules = history.view, LendingRules.of(history.coop.running)
     return open_book(
-        view, number, loan, get_product(view, loan.product), get_state(view, number), history.today, version
+        view, number, loan, get_product(view, loan.product), get_state(view, number), history.today, rules
     )
 
 

@@ -380,7 +380,14 @@ def _record_backup(
 ) -> LastBackup:
     has_keys = (backup.path / KEYS).exists()
     last = LastBackup(
-        made_ms, height, str(backup.path), has_keys, sealed.fingerprint, missing_items, sealed.since
+        made_ms,
+        height,
+        str(backup.path),
+        has_keys,
+        sealed.fingerprint,
+        missing_items,
+        sealed.since,
+        sealed.taken_until,
     )
     save_last_backup(config, last)
     return last

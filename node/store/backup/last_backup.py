@@ -19,7 +19,9 @@ class LastBackup(msgspec.Struct, frozen=True):
         sealed_to: fingerprint of the recovery key that opens its private files; empty if it has none.
         directory_missing: how many items of the member directory the node lacked.
         sealed_since: the node's sealed files from before this day were written from an earlier data
-            directory, and this one has not taken them over.
+            directory.
+        taken_until: the day of the newest of those that this directory has taken over. Another backup may
+            have a newer one.
     """
 
     made_ms: int
@@ -29,6 +31,7 @@ class LastBackup(msgspec.Struct, frozen=True):
     sealed_to: str = ""
     directory_missing: int = 0
     sealed_since: date = date.min
+    taken_until: date = date.min
 
 
 def load_last_backup(config: Config) -> LastBackup | None:

@@ -68,10 +68,11 @@ class Unsealed(NamedTuple):
 
 
 class Sealed(NamedTuple):
-    """The values for `LastBackup.sealed_to` and `LastBackup.sealed_since`."""
+    """The values for `sealed_to`, `sealed_since` and `taken_until` of `LastBackup`."""
 
     fingerprint: str
     since: date
+    taken_until: date
 
 
 def save_private_files(config: Config, backup: BackupFolder, genesis_hash: Hash32) -> Sealed:
@@ -80,7 +81,7 @@ def save_private_files(config: Config, backup: BackupFolder, genesis_hash: Hash3
     Raises:
         OperationError: backup.disk, backup.recovery_key.
     """
-    since, registers = fetch_sealed_files(config, backup).since, SealedFolder(config.home / REGISTERS)
+    fetched, registers = fetch_sealed_files(config, backup), SealedFolder(config.home / REGISTERS)
     with disk_errors("backup.disk", _("write the backup")):
         registers.delete_drafts()
         backup.sealed.delete_drafts()
@@ -90,11 +91,12 @@ def save_private_files(config: Config, backup: BackupFolder, genesis_hash: Hash3
                 backup.sealed.delete_expired(file)
         # The files of a restored node are not back yet, and a newer sealed file would hide them.
         if (config.home / UNOPENED).exists() or (key := find_public_half(config.home)) is None:
-            return Sealed("", since)
+            return fetched._replace(fingerprint="")
         header, too_large = Header(genesis_hash, find_own_address(config), key), list[bytes]()
         draft = backup.sealed.locate_draft("node", header.owner)
         write_sealed(draft, header, _read_files(config, too_large))
-        return Sealed(compute_fingerprint(key), min(since, backup.sealed.publish(draft, too_large).day))
+        since = min(fetched.since, backup.sealed.publish(draft, too_large).day)
+        return Sealed(compute_fingerprint(key), since, fetched.taken_until)
 
 
 def fetch_sealed_files(config: Config, backup: BackupFolder) -> Sealed:
@@ -107,23 +109,24 @@ def fetch_sealed_files(config: Config, backup: BackupFolder) -> Sealed:
         OperationError: backup.disk.
     """
     last, registers = load_last_backup(config), SealedFolder(config.home / REGISTERS)
-    since, fingerprint = date.max if last is None else last.sealed_since, ""
+    taken, since = (date.min, date.max) if last is None else (last.taken_until, last.sealed_since)
+    fingerprint = ""
     with disk_errors("backup.disk", _RESTORE):
         present = registers.find_newest("register")
         for owner, file in backup.sealed.find_newest("register").items():
-            if owner not in present and file.day < since:
+            if taken < file.day < since and (owner not in present or present[owner].day < file.day):
                 registers.add_copy(file)
         earlier = [
-            file.path
+            file
             for file in backup.sealed.list_files()
-            if file.kind == "node" and file.day < since and file.owner == find_own_address(config)
+            if file.kind == "node" and taken < file.day < since and file.owner == find_own_address(config)
         ]
         if not earlier:
-            return Sealed("", since)
-        copy_whole(earlier[-1], config.home / UNOPENED)
+            return Sealed("", since, taken)
+        copy_whole(earlier[-1].path, config.home / UNOPENED)
     with suppress(OperationError):  # `unseal` reports the damage, which must not hold up the ledger.
-        fingerprint = compute_fingerprint(read_header(earlier[-1]).recovery_key)
-    return Sealed(fingerprint, date.min)
+        fingerprint = compute_fingerprint(read_header(earlier[-1].path).recovery_key)
+    return Sealed(fingerprint, since, earlier[-1].day)
 
 
 def unseal(config: Config, store: Store, path: Path, secret: SecretKey) -> Unsealed:

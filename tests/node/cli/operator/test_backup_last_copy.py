@@ -8,6 +8,7 @@ import pytest
 
 from node.cli.operator import backup
 from node.store.backup import private_files
+from node.store.backup.sealed_folder import SealedFolder
 from node.wallet.keyring import Keyring
 from tests.node.cli.operator.test_backup import home, list_missing, operator  # noqa: F401
 from tests.node.cli.operator.test_backup_private import PRIVATE, site  # noqa: F401
@@ -113,3 +114,32 @@ def test_a_new_node_keeps_the_keys_and_settings_of_the_old_one(site, tmp_path):
     for _ in range(2):
         site.ask(site.new, backup.run, site.folder, keys_passphrase=passphrase)
     assert [path.read_bytes() for path in sorted(site.folder.glob("[ck]*-*"))] == before
+
+
+@pytest.mark.parametrize("is_restored_again", [True, False])
+def test_a_node_restored_from_an_older_disk_takes_over_the_newer_one(site, set_day, is_restored_again):
+    older = site.folder.with_name("older disk")
+    site.ask(site.home, backup.run, older)
+    set_day(5)
+    (site.home / "budget-2028.toml").write_text("# next year")
+    site.run()
+    (newer,) = site.list_sealed()
+    registers = [SealedFolder(site.folder / "sealed").locate_today("register", bytes(20))]
+    set_day(0)
+    registers.append(SealedFolder(older / "sealed").locate_today("register", bytes(20)))
+    for path in registers:
+        path.touch()
+    set_day(42)
+    shutil.copytree(site.home / "keys", site.new / "keys")
+    site.ask(site.new, backup.restore, older)
+    if is_restored_again:
+        site.ask(site.new, backup.restore, site.folder)
+    else:
+        site.unseal()
+        site.ask(site.new, backup.run, older)
+        assert site.run(site.new) == ["unopened", "successor"]
+    assert site.unseal()["missing"] == [] and (site.new / "budget-2028.toml").exists()
+    assert (site.new / "registers" / registers[0].name).exists()
+    registers[0].unlink()
+    assert site.run(site.new) == [] and not newer.exists()
+    assert "unopened" not in list_missing(site.ask(site.new, backup.run, older))

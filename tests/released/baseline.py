@@ -14,6 +14,7 @@ from collections import Counter
 from contextlib import contextmanager
 from dataclasses import dataclass
 from functools import cache
+from itertools import starmap
 from pathlib import Path
 from typing import NamedTuple
 from unittest import mock
@@ -185,6 +186,11 @@ class Replay:
 
     def run(self, step):
         """Return the result of a step whose parent has been run, or the exception that it raises."""
+        self.prepare(step)
+        return self.execute(step)
+
+    def prepare(self, step):
+        """Go to the state on which a step runs, and return it."""
         if step.parent is not self._last or step.parent is None:
             rows = {}
             for earlier in list_path(step.parent):
@@ -192,6 +198,9 @@ class Replay:
             self._state = MemoryState({key: row for key, row in rows.items() if row is not None})
         if step.planted:
             self._state.apply(step.planted)
+        return self._state
+
+    def execute(self, step):
         try:
             writes, result = RUNNERS[step.kind](self._state, *step.inputs)
         except Rejected as rejected:
@@ -206,17 +215,19 @@ class Replay:
         """Return the first difference in a recording or in the steps that lead to it, or None."""
         for own in recording.steps:
             for step in list_path(own, self._changes):
-                if (actual := self.run(step)) != step.result:
-                    calls = self._list_calls(step)
-                    del self._changes[step]
-                    return Difference(recording.name, step, actual, calls)
+                if difference := self.check(recording.name, step):
+                    return difference
         return None
 
-    def _list_calls(self, step):
+    def check(self, name, step):
+        """Run a step whose parent has been run, and return its difference or None."""
+        if (actual := self.run(step)) == step.result:
+            return None
         no_shortcut = mock.patch("protocol.transition.transfer_plainly", return_value=None)
         with no_shortcut, watching_calls() as (entered, _):
             self.run(step)
-        return entered
+        del self._changes[step]
+        return Difference(name, step, actual, entered)
 
 
 def list_path(step, known=()):
@@ -254,7 +265,7 @@ def write_recordings(path, recordings):
 
 def read_recordings(path):
     tests, columns = msgpack.unpackb(lzma.decompress(path.read_bytes()), use_list=False)
-    results, steps = map(Result, *columns), []
+    results, steps = starmap(Result, zip(*columns, strict=True)), []
     for name, rows in tests:
         for distance, *fields, reached in rows:
             steps.append(Step(steps[-distance] if distance else None, *fields, next(results), reached))

@@ -13,5 +13,7 @@ class OpeningRules(RuleSet, contract=49):
         "An import gives only the offices that its decision names.",
     )
     expires_by_own_job = since(
-        2, "Only an import's own job can let it expire, and no other job can stop it.", for_members=False
+        2,
+        "Only an import's own job lets it expire. Any other job needs the authority to stop it.",
+        for_members=False,
     )

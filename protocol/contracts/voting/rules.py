@@ -12,9 +12,10 @@ class VotingRules(RuleSet, contract=22):
         "A quorum counts only votes that can be cast.",
         "Abstentions cannot stand in for yes votes: with a quorum of 10, a simple majority needs at least 5 "
         "yes votes.",
+        "Fractions are exact: 66.66 % means at least two thirds, so a bylaw can require that majority.",
     )
     two_thirds_bylaws = since(
-        2, "Fractions are exact: 66.66 % means at least two thirds, so a bylaw can require that majority."
+        2, "A proposal type that needs 66.66 % is strict enough for a bylaw.", for_members=False
     )
     secret_ballots = since(
         2, "Members can choose to hold elections and recalls by secret ballot.", method="cast_secret"

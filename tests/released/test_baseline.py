@@ -13,7 +13,7 @@ from tests.released import baseline
 from tests.released.baseline import Recording, Replay, find_difference, find_differences, load_recordings
 from tests.released.stored_books import VERSIONS
 
-PARTS = 2
+FILES = sorted(baseline.HERE.glob(f"*/{baseline.FILES}"))
 NOT_REACHED = {}
 """The released methods that no recorded step runs to their end, each with the reason."""
 
@@ -40,19 +40,18 @@ def costing_one_more(registry, name):
 
 
 @pytest.mark.essential
-@pytest.mark.parametrize("part", range(PARTS))
-@pytest.mark.parametrize("release", [release for release in VERSIONS if release != "798e143"])
-def test_the_recorded_blocks_give_the_same_results(release, part):
-    recordings = load_recordings(release)
-    share = recordings[len(recordings) * part // PARTS : len(recordings) * (part + 1) // PARTS]
-    assert share
-    if differences := [str(difference) for difference in find_differences(share)]:
+@pytest.mark.parametrize("path", FILES, ids=lambda path: f"{path.parent.name}-{path.name.partition('.')[0]}")
+def test_the_recorded_blocks_give_the_same_results(path):
+    recordings = list(baseline.read_recordings(path))
+    assert recordings
+    if differences := [str(difference) for difference in find_differences(recordings)]:
         advice = f"{len(differences)} recordings differ. A changed rule needs a new contract version."
         pytest.fail("\n".join([advice, *differences[:10]]), pytrace=False)
 
 
 @pytest.mark.essential
 def test_the_baseline_reaches_every_released_method_that_is_not_listed():
+    assert set(baseline.RELEASES) == VERSIONS.keys() - {"798e143"}
     reached = {name for one in load_everything() for step in one.steps for name in step.reached}
     assert set(list_released_methods()) - reached == set(NOT_REACHED)
 

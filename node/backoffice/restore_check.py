@@ -43,6 +43,16 @@ def _find_items(config: Config, store: Store) -> Iterator[Omission]:
                 "them; failing both, a registrar enters them again"
             ),
         )
+    if is_holder and (count := count_missing(store, config.home, of_members=True)):
+        yield Omission(
+            "members_lists",
+            _(
+                "Still missing: {count:,} of the lists of nominees, destinations and staff numbers.",
+                count=count,
+            ),
+            _("the ledger names them, but this node does not have them."),
+            _("unseal a backup that has them, or ask those members to enter them again"),
+        )
 
 
 def _find_texts(config: Config, store: Store) -> Iterator[Omission]:

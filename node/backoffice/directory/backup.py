@@ -15,6 +15,7 @@ from node.backoffice.directory.vault import DirectoryVault, list_stored
 from node.common.errors import OperationError, disk_errors
 from node.common.i18n.message import _
 from node.store.backup.folder import BackupFolder
+from node.store.backup.last_backup import LastBackup
 from node.store.store import Store
 from node.wallet.sealed_file import DirectoryItem, Header, read_sealed, unreadable, write_sealed
 from protocol.contracts.directory.entries import Named, walk_changed, walk_entries
@@ -30,10 +31,15 @@ _BYTES_AT_ONCE: Final = 64 << 20
 
 
 class Saved(NamedTuple):
-    """How many items a backup has written, and how many the node lacks."""
+    """How many items a backup has written, and how many the node lacks.
 
-    items: int
-    missing: int
+    Args:
+        never_received: the items that members have named, but that no backup of this node has had.
+    """
+
+    items: int = 0
+    missing: int = 0
+    never_received: frozenset[bytes] = frozenset()
 
 
 class Restored(NamedTuple):
@@ -63,20 +69,36 @@ def _walk_named(store: Store) -> Iterator[Named]:
         revision = changed[-1][0]
 
 
-def count_missing(store: Store, home: Path) -> int:
-    """Count the items that officers have named on the ledger and that a data directory lacks."""
-    return len(
-        {one.commitment for one in _walk_named(store) if one.kind not in OWN_KINDS} - list_stored(home)
+def count_missing(store: Store, home: Path, *, of_members: bool = False) -> int:
+    """Count the items that a data directory lacks, of those that officers or else members have named."""
+    named = {one.commitment for one in _walk_named(store) if (one.kind in OWN_KINDS) == of_members}
+    return len(named - list_stored(home))
+
+
+def _is_lost(entry: Named, last: LastBackup | None) -> bool:
+    """Return whether an absent item makes a file incomplete.
+
+    A member can name an item that never existed, and must not delay every erasure that way. So a member's
+    item counts only if an earlier backup can have it.
+    """
+    if entry.kind not in OWN_KINDS:
+        return True
+    return (
+        last is not None
+        and entry.time * 1_000 <= last.made_ms
+        and entry.commitment not in last.never_received
     )
 
 
-def save_directory(store: Store, vault: DirectoryVault, backup: BackupFolder, header: Header) -> Saved:
+def save_directory(
+    store: Store, vault: DirectoryVault, backup: BackupFolder, header: Header, last: LastBackup | None
+) -> Saved:
     """Write today's file, and delete the expired files that it supersedes.
 
     Raises:
         OperationError: backup.disk.
     """
-    count, missing, height = 0, set[bytes](), store.head().height
+    count, missing, never_received, height = 0, set[bytes](), set[bytes](), store.head().height
     # A node that is behind its backup cannot tell which items the later blocks name.
     behind = {b"blocks after %d" % height for stretch in backup.stretches() if stretch.last > height}
 
@@ -85,15 +107,15 @@ def save_directory(store: Store, vault: DirectoryVault, backup: BackupFolder, he
         for entry in _walk_named(store):
             item = vault.find(entry.account, entry.commitment)
             count += item is not None
-            if item is None and entry.kind not in OWN_KINDS:  # A member can name what never existed.
-                missing.add(entry.commitment)
+            if item is None:
+                (missing if _is_lost(entry, last) else never_received).add(entry.commitment)
             yield from () if item is None else (DirectoryItem(item.raw),)
 
     with disk_errors("backup.disk", _("write the backup")):
         draft = backup.sealed.locate_draft("directory", header.owner)
         write_sealed(draft, header, walk_items())
         backup.sealed.publish(draft, missing | behind)
-    return Saved(count, len(missing))
+    return Saved(count, len(missing), frozenset(never_received))
 
 
 def list_directory_files(backup: BackupFolder) -> list[Path]:

@@ -11,6 +11,7 @@ from typing import Annotated
 from cyclopts import App, Parameter
 
 from node.backoffice.directory.backup import (
+    Saved,
     count_missing,
     list_directory_files,
     restore_directory,
@@ -90,12 +91,12 @@ def run(folder: Path, /, *, keys_passphrase: Path | None = None) -> None:
         _save_settings(config, backup)
         if passphrase is not None:
             save_keys(backup, config, read_passphrase(config), passphrase)
-        missing_items = _save_directory(config, store, backup)
+        directory = _save_directory(config, store, backup)
         sealed = private_files.save_private_files(config, backup, store.genesis().compute_hash())
         # The private files must not refer to a block that the backup lacks.
         written = write_backup(store, backup)
         added += written.added
-    last = _record_backup(config, backup, time.time_ns() // 1_000_000, written.last, sealed, missing_items)
+    last = _record_backup(config, backup, time.time_ns() // 1_000_000, written.last, sealed, directory)
     omissions = list_omissions(config, last)
     for omission in () if session.terminal.json else omissions:
         session.terminal.warn(_describe_omission(omission))
@@ -147,13 +148,13 @@ def _save_settings(config: Config, backup: BackupFolder) -> None:
             write_whole(saved, own.read_bytes())
 
 
-def _save_directory(config: Config, store: Store, backup: BackupFolder) -> int:
-    """Seal the member directory if this node holds it; return how many of its items are missing."""
+def _save_directory(config: Config, store: Store, backup: BackupFolder) -> Saved:
+    """Seal the member directory if this node holds it."""
     key = find_public_half(config.home)
     if key is None or not holds_directory(config, store):
-        return 0
+        return Saved()
     header = Header(store.genesis().compute_hash(), private_files.find_own_address(config), key)
-    return save_directory(store, open_directory_vault(config), backup, header).missing
+    return save_directory(store, open_directory_vault(config), backup, header, load_last_backup(config))
 
 
 @backup_app.command(name="key")
@@ -376,7 +377,7 @@ def _record_backup(
     made_ms: int,
     height: int,
     sealed: private_files.Sealed,
-    missing_items: int = 0,
+    directory: Saved,
 ) -> LastBackup:
     has_keys = (backup.path / KEYS).exists()
     last = LastBackup(
@@ -385,9 +386,10 @@ def _record_backup(
         str(backup.path),
         has_keys,
         sealed.fingerprint,
-        missing_items,
+        directory.missing,
         sealed.since,
         sealed.taken_until,
+        directory.never_received,
     )
     save_last_backup(config, last)
     return last
@@ -403,7 +405,7 @@ def _complete_directory(config: Config, backup: BackupFolder) -> str:
     is_new = not config.last_backup_path.exists()  # The directory that was backed up still has its files.
     sealed, is_sealed = private_files.fetch_sealed_files(config, backup), (config.home / UNOPENED).exists()
     if is_new or sealed.fingerprint:
-        _record_backup(config, backup, head.time_ms, head.height, sealed)
+        _record_backup(config, backup, head.time_ms, head.height, sealed, Saved())
     steps = []
     if is_sealed:
         steps.append(

@@ -22,6 +22,7 @@ class LastBackup(msgspec.Struct, frozen=True):
             directory.
         taken_until: the day of the newest of those that this directory has taken over. Another backup may
             have a newer one.
+        never_received: the commitments of items that members have named, but that no backup has had.
     """
 
     made_ms: int
@@ -32,6 +33,7 @@ class LastBackup(msgspec.Struct, frozen=True):
     directory_missing: int = 0
     sealed_since: date = date.min
     taken_until: date = date.min
+    never_received: frozenset[bytes] = frozenset()
 
 
 def load_last_backup(config: Config) -> LastBackup | None:

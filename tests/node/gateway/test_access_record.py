@@ -194,6 +194,7 @@ class Recorder:
         return [outcomes[method.access] for method in methods]
 
 
+@pytest.mark.essential
 def test_every_method_admits_and_logs_the_callers_of_the_record(town, monkeypatch):
     recorder, groups = Recorder(town, monkeypatch), {}
     methods = sorted(table.build_methods(REGISTRY), key=lambda method: method.name)

@@ -1,4 +1,4 @@
-"""Every stored co-op takes the contract bank by one decision, links an account and posts a statement.
+"""Every stored demo takes the contract bank by one decision, links an account and posts a statement.
 
 That the stored blocks replay to the same roots is in `test_stored_books.py`.
 """
@@ -16,7 +16,7 @@ from tests.cluster.real_cluster import own_port
 from tests.protocol.contracts.bank.banked import import_rows, row, total
 from tests.protocol.contracts.teller.counter import current
 from tests.protocol.founded import DAY, c
-from tests.released.stored_books import ARCHIVES, MOVED_IN, list_nodes, name_of, unpack
+from tests.released.stored_books import DEMOS, list_nodes, name_of, unpack
 from tests.released.test_running_loans import VOTERS, Continued, install, vote
 
 
@@ -28,7 +28,7 @@ def appoint_by_vote(coop, call):
     coop.decide("appointment", call, discussion=policies[kind].discussion // DAY, days=40)
 
 
-@pytest.mark.parametrize("archive", [one for one in ARCHIVES if one != MOVED_IN], ids=name_of)
+@pytest.mark.parametrize("archive", DEMOS, ids=name_of)
 def test_a_stored_co_op_takes_bank_by_one_vote_and_posts_a_statement(archive, tmp_path):
     unpack(archive, tmp_path / "stored", own_port())
     coop = Continued(list_nodes(tmp_path / "stored")[0])

@@ -10,14 +10,14 @@ import sys
 from pathlib import Path
 from typing import Annotated, Any
 
-from cyclopts import Parameter
+from cyclopts import App, Parameter
 
 from node.cli.command_table import list_positional
 from node.cli.help_page import choose_help
 from node.cli.member.commands import TABLE
 from node.cli.member.language import recall_vocabulary
 from node.cli.terminal import QUIET, Terminal, check_utf8, default_language, peek_options, run_command
-from node.cli.version import VersionedApp
+from node.cli.version import report_version
 from node.common.failure import Exit, Failure
 from node.common.i18n.message import _
 from node.common.i18n.shared_messages import CHECK_THE_FILE, SENTENCE
@@ -34,7 +34,7 @@ SAME_WORDS = (("list", "ls", "show", "me"), ("remove", "rm"), ("help", "--help")
 _terminal = Terminal()
 """Prints a failure; it is there ahead of the session, which the help does not load."""
 
-app = VersionedApp(name="coop", help="Manage your account in a financial co-operative.")
+app = App(name="coop", help="Manage your account in a financial co-operative.", version=report_version)
 TABLE.register(app)
 
 

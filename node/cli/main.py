@@ -5,16 +5,18 @@ import sys
 from pathlib import Path
 from typing import Annotated, Any
 
-from cyclopts import Parameter
+from cyclopts import App, Parameter
 
 from node.cli.command_table import list_positional
 from node.cli.help_page import choose_help
 from node.cli.operator.commands import TABLE
 from node.cli.session import session
 from node.cli.terminal import QUIET, Terminal, check_utf8, default_language, peek_options, run_command
-from node.cli.version import VersionedApp
+from node.cli.version import report_version
 
-app = VersionedApp(name="coopd", help="Run and manage a node of a financial co-operative's ledger.")
+app = App(
+    name="coopd", help="Run and manage a node of a financial co-operative's ledger.", version=report_version
+)
 TABLE.register(app)
 
 

@@ -1,19 +1,13 @@
 """The option `--version` of both programs."""
 
 import sys
-from typing import Annotated, Any
-
-from cyclopts import App, Parameter
 
 from node.common.config import VERSION
 
 
-class VersionedApp(App):
-    """Prints the commit on standard error, because scripts take all of standard output as the number."""
+def report_version() -> str:
+    """Return the version, and print the commit on standard error, since scripts read standard output."""
+    from node.common.commit import find_commit
 
-    def version_print(self, console: Annotated[Any, Parameter(parse=False)] = None) -> None:
-        """Print the version and the commit."""
-        from node.common.commit import find_commit
-
-        print(VERSION, flush=True)
-        print("commit", find_commit() or "unknown", file=sys.stderr)
+    print("commit", find_commit() or "unknown", file=sys.stderr)
+    return VERSION

@@ -65,5 +65,5 @@ def test_the_quick_start_runs_from_an_installation_by_pip(
     imported = run_in_shell("python -c 'import node.cli; print(node.cli.__file__)'", home, environment)
     assert Path(imported.strip()).is_relative_to(home)
     version = run_in_shell("coopd --version 2>&1", home, environment)
-    assert version.endswith(f"commit {read_commit(checkout) or 'unknown'}\n")
+    assert version.startswith(f"commit {read_commit(checkout) or 'unknown'}\n")
     pay_and_verify(f"coopd localnet up --port {own_port()}", read_quick_start()[1], home, environment)

@@ -13,6 +13,7 @@ from protocol.contracts.auth_rules import AuthRules
 from protocol.contracts.bank import contract as bank
 from protocol.contracts.charges import contract as charges
 from protocol.contracts.controls import contract as controls
+from protocol.contracts.controls_rules import ControlsRules
 from protocol.contracts.credit import contract as credit
 from protocol.contracts.directory import contract as directory
 from protocol.contracts.ledger import contract as ledger
@@ -100,6 +101,7 @@ LATER_VERSIONS: Final[tuple[Contract, ...]] = (
     teller.CONTRACT,
     directory.CONTRACT,
     bank.CONTRACT,
+    controls.VERSION_2,
 )
 """Oldest first; also the first version of a contract that the first release lacked. A chain runs one when its
 founding document pins it, or once it has decided it."""
@@ -121,6 +123,7 @@ RULE_SETS: Final[dict[int, type[RuleSet]]] = {
         LendingRules,
         OpeningRules,
         SurplusRules,
+        ControlsRules,
     )
 }
 """The named rules of each contract that has several versions, by its number."""

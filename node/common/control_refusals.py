@@ -8,7 +8,20 @@ from node.common.i18n.message import Message, _
 from protocol.errors import Reason
 from protocol.money import SECONDS_PER_DAY
 
-MONEY_DUTIES: Final = frozenset({"cash_in", "payment", "journal_entry", "waiver"})
+MONEY_DUTIES: Final = frozenset(
+    {
+        "cash_in",
+        "payment",
+        "journal_entry",
+        "waiver",
+        "pay_out",
+        "record",
+        "bank_credit",
+        "cash_banked",
+        "loan_override",
+    }
+)
+_MONEY_RULES: Final = ("cash_held", "cash_daily", "amounts_order", "amount_ceiling", "amount_raised")
 
 RULES: Final = {
     "too_few_officers": _(
@@ -69,6 +82,26 @@ RULES: Final = {
         "a teller may take in at most {limit} a day, not {actual}. Only a vote of the members can raise that "
         "ceiling."
     ),
+    "amounts_order": _(
+        "the petty limit may not exceed the payment limit, nor that the review limit; {actual} is above "
+        "{limit}."
+    ),
+    "no_till": _("a till limit of zero would dismiss every teller. End their appointments instead."),
+    "amount_ceiling": _(
+        "{actual} is above the cash ceiling of {limit}. Only a bylaw can raise that ceiling."
+    ),
+    "amount_raised": _(
+        "this raises a limit from {limit} to {actual}. The board can only lower the limits, and a budget "
+        "vote of the members can raise them."
+    ),
+    "reviewer": _("the bookkeeper, the manager, a treasurer, a director or a supervisor opens the review."),
+    "review_period": _("the review ends with block {actual}, and the last one was signed in block {limit}."),
+    "reason": _("the reason is empty."),
+    "own_membership": _("{actual} is a member's own account, so it has no second membership."),
+    "stop_of_overseer": _(
+        "the manager suspends only staff. A director or a supervisor can suspend an elected officer or an "
+        "auditor."
+    ),
     "duty": _("duty {actual} has no limits that a bylaw can set."),
     "duty_asset": _(
         "a duty that counts money needs an asset, and one that counts calls takes none; {limit} was given "
@@ -107,7 +140,7 @@ def explain_refusal(
     contract, _dot, rule = reason.rule.partition(".")
     if contract != "controls":
         return None
-    is_money = rule in MONEY_DUTIES or rule in ("cash_held", "cash_daily")
+    is_money = rule in MONEY_DUTIES or rule in _MONEY_RULES
     limit, actual = (
         format_amount(value) if is_money and isinstance(value, int) else format_value(value)
         for value in (reason.limit, reason.actual)

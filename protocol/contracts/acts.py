@@ -51,6 +51,13 @@ class DutyKind(Choice):
     ELECTED_STOP: Final = 15
     CONTACT_CHANGE: Final = 16
     PAY_OUT: Final = 17
+    RECORD: Final = 18
+    BANK_CREDIT: Final = 19
+    CASH_BANKED: Final = 20
+    LOAN_OVERRIDE: Final = 21
+    FREEZE: Final = 22
+    MONTHLY_REVIEW: Final = 23
+    KEY_CHANGE: Final = 24
 
 
 class Limits(Record):
@@ -74,7 +81,7 @@ class Act:
     Args:
         duty: a `DutyKind`.
         parties: who has an interest in it; the first is the one whom it concerns.
-        counted_for: whose sum the amount joins; None: nobody's.
+        counted_for: whose sum the amount joins; None: nobody's. An imprest has one sum, and ignores this.
         least_step: no lower step passes this call, whatever its limits.
         checkers: roles that may countersign, besides those of the duty.
         signed: approvals that the method's own contract collected earlier.
@@ -85,6 +92,7 @@ class Act:
         countersigner: the only person who can be its second officer; not even the board replaces them.
         instead: what runs in place of the method when signatures are missing, so that the call neither fails
             nor waits in the queue. It returns the result of the call.
+        makers: who counts as its maker in place of the caller, whatever their roles.
     """
 
     duty: int
@@ -101,6 +109,7 @@ class Act:
     voucher: bytes | None = None
     countersigner: Address | None = None
     instead: Callable[[], int] | None = None
+    makers: tuple[Address, ...] | None = None
 
 
 @dataclass(frozen=True, slots=True)

@@ -43,6 +43,7 @@ class Environment:
 
     __slots__ = (
         "actors",
+        "at_counter",
         "attempt",
         "day",
         "epoch",
@@ -83,6 +84,7 @@ class Environment:
         self.program_id = program_id
         self.actors = actors
         self.attempt: object = None  # set by `controls` while its queue runs this program
+        self.at_counter: tuple[Address, ...] = ()  # actors whose policies are met only with a teller
         self.system = system
         self.parameters = parameters
         self.utc_offset_seconds = utc_offset_seconds
@@ -344,7 +346,7 @@ def run_method(context: Context, method: Method, arguments: tuple[Value, ...]) -
             fail(Code.PAUSED, "registry.paused", until, method.name)
     at = method.owner_at
     if at < 0 or arguments[at] != context.actor:
-        _check_capability(context, method)
+        check_capability(context, method)
     result = method.run(context, *arguments)
     if not method.result.holds(result):
         # Members choose the amounts that are summed, so a sum that is too large must not stop a node.
@@ -364,7 +366,7 @@ def check_not_paused(context: Context, contract: int, method: Method) -> None:
         fail(Code.PAUSED, "registry.paused", until, method.name)
 
 
-def _check_capability(context: Context, method: Method) -> None:
+def check_capability(context: Context, method: Method) -> None:
     """Check that the call has one of the capabilities that the method asks for.
 
     Raises:

@@ -13,6 +13,7 @@ from node.backoffice.founding.genesis import make_document
 from node.backoffice.founding.plan import read_plan
 from node.backoffice.founding.plan_writer import format_founding
 from node.backoffice.founding.programs import People, call
+from node.backoffice.founding.sections import FORM
 from node.backoffice.terms.templates import list_usual
 from node.common.toml_file import TomlFile
 from protocol import codec, crypto
@@ -282,7 +283,7 @@ def _staff(kind, form, size):
     return coop
 
 
-def staffed(kind="sacco", form=2, size=30):
+def staffed(kind="sacco", form=FORM, size=30):
     """Return a co-op that has elected its founders and appointed its officers.
 
     It has `directors` (5), a `supervisor`, `treasurers` (3), a loan `committee` (3), `loan_officers` (2), a

@@ -14,7 +14,8 @@ from node.wallet.activation import DESK, list_letter_keys
 from protocol.builtins import REGISTRY
 from protocol.contracts import auth
 from protocol.contracts.acts import ANY, DutyKind, Step
-from protocol.contracts.controls.duties import DUTIES, get_limits, list_tills, multiply
+from protocol.contracts.controls.amounts import list_tills, multiply
+from protocol.contracts.controls.duties import DUTIES, get_limits
 from protocol.contracts.controls.guard import find_control, list_roles
 from protocol.contracts.controls.officers import Officers
 from protocol.contracts.controls.records import ACCEPTED_PAIRS, ID
@@ -144,7 +145,7 @@ def _list_waivers(view: View, officers: Officers) -> Iterator[Waiver]:
     pairs = {(pair.first, pair.second) for _, pair in ACCEPTED_PAIRS.scan(view)}
     for account, roles in officers.roles.items():
         if account != officers.state.sole:
-            pairs.update(list_incompatible(roles))
+            pairs.update(list_incompatible(roles, officers.rules))
     yield from (Waiver("pair", pair) for pair in sorted(pairs))
     if not _verifies_identity(view):
         yield Waiver("no_identity_check")

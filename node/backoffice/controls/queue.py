@@ -18,7 +18,8 @@ from protocol.contracts import policies
 from protocol.contracts.acts import DutyKind
 from protocol.contracts.assets.records import AUDITOR
 from protocol.contracts.controls import records as controls
-from protocol.contracts.controls.duties import DUTIES, get_tiers
+from protocol.contracts.controls.amounts import get_tiers
+from protocol.contracts.controls.duties import DUTIES
 from protocol.contracts.controls.officers import Officers
 from protocol.contracts.controls.requests import list_needs
 from protocol.contracts.controls.roles import ELECTED, SUPERVISORS

@@ -41,7 +41,7 @@ MEMBERS_BY_BITS: Final = {1: ((8_000, 12), (130_000, 16)), 2: ((1_500, 12), (25_
 """By founding form, the most members for a state tree of 2^bits buckets.
 
 Form 1 counts 32 records for a member. In fact a member has about 40 at first and adds 20 a year, so form 2
-leaves room for thirty years before the average bucket splits.
+leaves room for thirty years before the average bucket splits. Later forms do the same.
 """
 TREE_BITS_MOST: Final = 20
 _PROGRAM: Final = re.compile(r"founding program (\d+)(?:, instruction \d+)?: (.*)", re.DOTALL)
@@ -125,7 +125,7 @@ def make_document(
 
 def choose_tree_bits(members: int, form: int) -> int:
     """Choose the size of the state tree for so many members."""
-    return next((bits for most, bits in MEMBERS_BY_BITS[form] if members <= most), TREE_BITS_MOST)
+    return next((bits for most, bits in MEMBERS_BY_BITS[min(form, 2)] if members <= most), TREE_BITS_MOST)
 
 
 def _assemble(plan: Plan, people: People, programs: Sequence[Program]) -> Genesis:

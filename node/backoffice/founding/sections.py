@@ -36,7 +36,7 @@ from protocol.params import (
 )
 from protocol.vm.contract import Versions
 
-FORM: Final = 2
+FORM: Final = 3
 """The form that new founding files get: the version of their keys, and of the programs that they give."""
 _FORM_1: Final = {
     "auth": 2,
@@ -76,9 +76,13 @@ _FORM_2: Final = {
     "directory": 1,
     "bank": 1,
 }
+_FORM_3: Final = {
+    **_FORM_2,
+    "controls": 2,
+}
 VERSIONS_BY_FORM: Final[dict[int, Versions]] = {
     form: tuple(sorted([(LATEST.by_name[name].id, version) for name, version in versions.items()]))
-    for form, versions in ((1, _FORM_1), (2, _FORM_2))
+    for form, versions in ((1, _FORM_1), (2, _FORM_2), (3, _FORM_3))
 }
 """The contract versions with which a chain of each form begins. A released form always gives the same bytes.
 """

@@ -7,10 +7,12 @@ from node.backoffice.founding.cards import BOARD, OFFICER
 from node.backoffice.founding.plan import Controls, Plan
 from node.backoffice.founding.problems import Fault
 from node.backoffice.founding.programs import CASHIERS, CUSTODIANS, People, list_offices
+from node.backoffice.founding.sections import VERSIONS_BY_FORM
 from node.backoffice.terms.notation import Money, Unreadable
 from node.common.amounts import format_amount
 from node.common.i18n.message import _
 from protocol.contracts.controls.roles import list_incompatible
+from protocol.contracts.controls_rules import ControlsRules
 from protocol.contracts.members.records import BOARD as DIRECTOR
 
 
@@ -57,8 +59,9 @@ def _find_second_keys(plan: Plan, people: People) -> Iterator[Fault]:
 
 
 def _find_incompatible(plan: Plan, controls: Controls) -> Iterator[Fault]:
+    rules = ControlsRules.among(VERSIONS_BY_FORM[plan.form])
     for name, roles in list_roles_by_person(plan).items():
-        pairs = list_incompatible([*roles, DIRECTOR] if name in plan.board.members else roles)
+        pairs = list_incompatible([*roles, DIRECTOR] if name in plan.board.members else roles, rules)
         for first, second in () if name == plan.single_founder else pairs:
             if (first, second) not in controls.accepted_pairs:
                 why = _(

@@ -15,7 +15,9 @@ from node.common.i18n.message import _
 from node.common.i18n.shared_messages import ONE_OF
 from node.common.i18n.translation import as_message
 from node.common.toml_file import TomlFile
+from protocol.builtins import LATEST
 from protocol.contracts.controls.roles import list_incompatible
+from protocol.contracts.controls_rules import ControlsRules
 
 EPOCH_DAY: Final = date(1970, 1, 1)
 
@@ -105,7 +107,7 @@ class IncompatiblePairs:
         if not isinstance(written, list) or not all(_is_pair(pair) for pair in written):
             raise Unreadable(_('a list of pairs of roles, such as [["cashier", "custodian"]]'))
         for first, second in written:
-            if not list_incompatible((first, second)):
+            if not list_incompatible((first, second), ControlsRules.of(LATEST)):
                 raise Unreadable(
                     _(
                         "pairs of incompatible roles only: one person may hold {first} and {second} anyway",

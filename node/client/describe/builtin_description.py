@@ -12,7 +12,7 @@ from node.client.describe.display_kinds import EXCEPTIONS, find_display
 from node.client.describe.schema import is_for_anybody, is_for_signers
 from node.client.json_values import camel
 from protocol.builtins import BUILTINS, LATER_VERSIONS, LATEST, REGISTRY
-from protocol.contracts.controls.guard import find_control, list_roles
+from protocol.contracts.controls.guard import find_control, list_added_roles, list_roles
 from protocol.contracts.controls.table import UNGATED
 from protocol.contracts.members.records import BOARD
 from protocol.contracts.registry.records import COUNCIL
@@ -71,7 +71,9 @@ def _list_offices(name: str, contract: Contract, method: Method) -> list[str]:
     """List the offices that call a method, also where it checks them itself."""
     control = find_control(contract, method)
     roles = (*list_roles(method), *(control.roles if control else ()), *UNGATED.get(name, ()))
-    return sorted({BOARD if role == COUNCIL else role for role in roles})
+    return sorted(
+        {BOARD if role == COUNCIL else role for role in (*roles, *list_added_roles(contract, method))}
+    )
 
 
 def _rename(fields: list[dict[str, Any]]) -> list[dict[str, Any]]:

@@ -6,7 +6,7 @@ from node.common.i18n.message import Message, _, verbatim
 
 DUTY_NAMES: Final = {
     "routine": _("routine work", "duty"),
-    "review": _("work that needs a review", "duty"),
+    "review": _("correction or check", "duty"),
     "resolution": _("board business", "duty"),
     "cash_in": _("cash deposit", "duty"),
     "payment": _("payment", "duty"),
@@ -22,6 +22,13 @@ DUTY_NAMES: Final = {
     "elected_stop": _("stop of an elected officer", "duty"),
     "contact_change": _("change of phone or email", "duty"),
     "pay_out": _("batch of pay-outs", "duty"),
+    "record": _("bookkeeping record", "duty"),
+    "bank_credit": _("credit from the bank", "duty"),
+    "cash_banked": _("banking of cash or cash shortage", "duty"),
+    "loan_override": _("loan outside its product's rules", "duty"),
+    "freeze": _("freeze of an account", "duty"),
+    "monthly_review": _("monthly review", "duty"),
+    "key_change": _("change of an officer's keys", "duty"),
 }
 
 

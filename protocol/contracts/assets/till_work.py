@@ -9,12 +9,13 @@ which only a journal entry of `treasury` settles, and what is over goes to suspe
 from typing import Annotated, Final
 
 from protocol.contracts import auth
-from protocol.contracts.acts import Act, Control, DutyKind, is_gated
+from protocol.contracts.acts import Act, Control, DutyKind, Step, is_gated
 from protocol.contracts.assets.cash import add_issued, check_float, compute_float
 from protocol.contracts.assets.deposits import CASHIER
 from protocol.contracts.assets.errors import TillError
 from protocol.contracts.assets.records import CASHIERS, ID, get_cashier, get_moving
 from protocol.contracts.charging.actions import release_charges
+from protocol.contracts.controls_rules import ControlsRules
 from protocol.contracts.ledger import holds
 from protocol.contracts.ledger.accounts import Account, AccountName, account_key, get_account, open_account
 from protocol.contracts.ledger.chart import Chart, PostingCode
@@ -95,9 +96,14 @@ def find_last_count(view: View, cashier: Address, asset: int) -> Count | None:
     return next((count for _, count in COUNTS.scan(view, cashier, asset)), None)
 
 
-def _describe_count(ctx: Context, cashier: Address, *_: int) -> Act:
+def _describe_count(ctx: Context, cashier: Address, asset: int, counted: int, books: int) -> Act:
     """A teller signs for their own count. In a count that a treasurer makes, the teller is a party."""
-    return Act(DutyKind.REVIEW, () if ctx.actor == cashier else (cashier,), checkers=_CHECKERS)
+    parties = () if ctx.actor == cashier else (cashier,)
+    if counted < books and ControlsRules.of(ctx).imprest_limits:
+        return Act(
+            DutyKind.CASH_BANKED, parties, books - counted, asset, least_step=Step.TWO, checkers=_CHECKERS
+        )
+    return Act(DutyKind.REVIEW, parties, checkers=_CHECKERS)
 
 
 @method(

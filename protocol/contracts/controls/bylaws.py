@@ -9,11 +9,13 @@ from typing import Annotated
 from protocol import codec, crypto
 from protocol.contracts import auth
 from protocol.contracts.acts import Limits
-from protocol.contracts.controls.duties import DUTIES, get_tiers, list_tills, multiply
+from protocol.contracts.controls.amounts import get_tiers, list_tills, multiply
+from protocol.contracts.controls.duties import DUTIES, get_duties
 from protocol.contracts.controls.errors import ControlsError
 from protocol.contracts.controls.officers import Officers
 from protocol.contracts.controls.records import (
     ACCEPTED_PAIRS,
+    AMOUNTS,
     BOARD_STATE,
     CASH_CEILINGS,
     ID,
@@ -24,6 +26,7 @@ from protocol.contracts.controls.records import (
     DutyNumber,
 )
 from protocol.contracts.controls.roles import list_incompatible
+from protocol.contracts.controls_rules import ControlsRules
 from protocol.contracts.voting.policies import set_policy
 from protocol.types import Address
 from protocol.vm.context import Context, fail
@@ -37,7 +40,7 @@ from protocol.vm.view import View
 @method(ID, 9, GOV, gas=40, pause_seconds_max=0, voted_like=set_policy, zh="设定{duty}的审批限额")
 def set_limits(ctx: Context, duty: DutyNumber, asset: DutyAsset, limits: Inline[Limits]) -> bool:
     """Set how much one, two or three officers, or the board, may pass in a period of a duty."""
-    _check_duty(duty, asset)
+    _check_duty(ctx, duty, asset)
     LIMITS.put(ctx.view, LIMITS.key(duty, asset), limits)
     return True
 
@@ -45,13 +48,13 @@ def set_limits(ctx: Context, duty: DutyNumber, asset: DutyAsset, limits: Inline[
 @method(ID, 10, GOV, gas=40, pause_seconds_max=0, voted_like=set_policy, zh="恢复{duty}的默认审批限额")
 def reset_limits(ctx: Context, duty: DutyNumber, asset: DutyAsset) -> bool:
     """Return to the default limits of a duty."""
-    _check_duty(duty, asset)
+    _check_duty(ctx, duty, asset)
     LIMITS.delete(ctx.view, LIMITS.key(duty, asset))
     return True
 
 
-def _check_duty(number: int, asset: int) -> None:
-    duty = DUTIES.get(number)
+def _check_duty(ctx: Context, number: int, asset: int) -> None:
+    duty = DUTIES.get(number) or get_duties(ControlsRules.of(ctx)).get(number)
     if duty is None or not duty.is_adjustable:
         fail(ControlsError.TERMS, "controls.duty", None, number)
     if duty.is_money != bool(asset):
@@ -82,8 +85,15 @@ def get_cash_ceiling(view: View, asset: int) -> CashCeiling:
         return stored
     tier = get_tiers(view, asset).second
     tellers = list_tills(view, asset)
+    amounts = AMOUNTS.peek(view, AMOUNTS.key(asset))
     return CashCeiling(
-        held=max([multiply(tier, 250), *[row.float_limit for row in tellers]]),
+        held=max(
+            [
+                multiply(tier, 250),
+                *(() if amounts is None else (amounts.till, amounts.review)),
+                *[row.float_limit for row in tellers],
+            ]
+        ),
         daily=max([multiply(tier, 100), *[row.daily_limit for row in tellers]]),
     )
 
@@ -99,7 +109,7 @@ def get_cash_ceiling(view: View, asset: int) -> CashCeiling:
 )
 def accept_pair(ctx: Context, first: auth.RoleName, second: auth.RoleName, is_accepted: bool) -> bool:
     """Allow one person to be appointed to two incompatible roles, or end that exception."""
-    pairs = list_incompatible((first, second))
+    pairs = list_incompatible((first, second), ControlsRules.of(ctx))
     if not pairs:
         fail(ControlsError.TERMS, "controls.compatible", first, second)
     if is_accepted:

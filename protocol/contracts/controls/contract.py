@@ -1,9 +1,23 @@
 """The contract controls: its tables, methods, queries, events and errors."""
 
+from dataclasses import replace
+from functools import partial
 from typing import Final
 
-from protocol.contracts.controls import bylaws, events, queries, records, requests, stops
-from protocol.contracts.controls.errors import ControlsError
+from protocol.contracts.controls import (
+    amount_changes,
+    bylaws,
+    declining,
+    events,
+    imprest,
+    imprest_queries,
+    persons,
+    queries,
+    records,
+    requests,
+    stops,
+)
+from protocol.contracts.controls.errors import ApprovalError, ControlsError
 from protocol.contracts.controls.guard import guard
 from protocol.contracts.restrictions import MARKS, STOPS
 from protocol.vm.contract import Contract
@@ -78,5 +92,49 @@ CONTRACT: Final = Contract(
         events.Marked,
     ),
     errors=ControlsError.types(),
-    guard=guard,
+    guard=partial(guard, 1),
+)
+
+VERSION_2: Final = replace(
+    CONTRACT,
+    version=2,
+    oldest_pin=1,
+    tables=(
+        *CONTRACT.tables,
+        records.AMOUNTS,
+        records.SUMS,
+        records.COUNTED_ACTS,
+        records.ACT_COUNTER,
+        records.LAST_REVIEW,
+        records.ITEM_REQUESTS,
+        records.VOTES_AGAINST,
+        records.MEMBERSHIPS,
+    ),
+    methods=(
+        *CONTRACT.methods,
+        amount_changes.set_amounts,
+        imprest.review,
+        declining.decline,
+        persons.link_membership,
+    ),
+    queries=(
+        *CONTRACT.queries,
+        imprest_queries.query_amounts,
+        imprest_queries.query_sums,
+        imprest_queries.query_last_review,
+        queries.query_votes_against,
+        queries.query_membership,
+    ),
+    events=(
+        *CONTRACT.events,
+        events.AmountsSet.TYPE,
+        events.Reviewed.TYPE,
+        events.Declined.TYPE,
+        events.MembershipLinked.TYPE,
+    ),
+    errors=(
+        *CONTRACT.errors,
+        *ApprovalError.types(),
+    ),
+    guard=partial(guard, 2),
 )

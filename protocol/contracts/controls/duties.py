@@ -1,24 +1,36 @@
 """Duties, which are the kinds of officers' work, with their default limits.
 
-The defaults derive from the payment tiers and from the limits of tellers and loan products, so a co-op that
-adopts this contract needs no settings. A bylaw replaces them with `controls.set_limits`.
+`IMPREST_DUTIES` are today's, whose limits of money follow the five amounts. `DUTIES` are those of version 1,
+whose sums are kept for each payee and signer and begin again with time. A bylaw sets other limits with
+`controls.set_limits`.
 """
 
 from collections.abc import Callable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Final
 
 from protocol.contracts.acts import ANY, DutyKind, Limits, Step
-from protocol.contracts.assets.records import CASHIERS
 from protocol.contracts.auth import REGISTRAR
+from protocol.contracts.controls.amounts import (
+    get_amounts,
+    get_tiers,
+    list_payment_bylaws,
+    list_tills,
+    multiply,
+)
 from protocol.contracts.controls.records import LIMITS
-from protocol.contracts.controls.roles import CASHIER, LOAN_OFFICER, SUPERVISORS
+from protocol.contracts.controls.roles import CASHIER, LOAN_OFFICER, SECOND_OFFICERS, SUPERVISORS
+from protocol.contracts.controls_rules import ControlsRules
 from protocol.contracts.lending.product_records import PRODUCTS, get_product
 from protocol.contracts.members.records import HEIGHT_LAST
 from protocol.contracts.members.status import count_eligible
-from protocol.contracts.tills import Cashier
-from protocol.contracts.treasury.records import TIERS, TREASURER, Tiers
+from protocol.contracts.treasury.records import TREASURER
 from protocol.vm.view import View
+
+BOARD_WAIT_DAYS: Final = 2
+MERGED: Final[dict[int, int]] = {DutyKind.JOURNAL_ENTRY: DutyKind.PAYMENT, DutyKind.WAIVER: DutyKind.PAYMENT}
+"""Kinds of work that join the sum of another duty under imprest limits."""
+_OF_THE_BOARD: Final = (DutyKind.RESOLUTION, DutyKind.STREAM, DutyKind.APPOINTMENT, DutyKind.FREEZE)
 
 SIGNER_MULTIPLE: Final = 5
 """An officer may sign so many times the limit of one beneficiary, so inventing payees does not help."""
@@ -40,8 +52,10 @@ class Duty:
         joint_multiple: replaces that multiple at the steps of two and three officers, if it is not 0.
         is_money: amounts are minor units of an asset; otherwise each call counts as 1.
         is_adjustable: a bylaw may set other limits.
-        waits_alone: its waiting period applies to one officer alone, and a second one ends it. Other duties
-            wait at the steps of three officers and of the board.
+        waits_alone: its waiting period applies to one officer alone, and a second one ends it.
+        waits_from: the lowest step at which any other duty has its waiting period.
+        is_imprest: it has one sum for the whole co-op, which only a review restarts.
+        needs_elected: one of three officers must be a director or a supervisor.
     """
 
     number: int
@@ -53,6 +67,9 @@ class Duty:
     is_money: bool = False
     is_adjustable: bool = True
     waits_alone: bool = False
+    waits_from: int = Step.THREE
+    is_imprest: bool = False
+    needs_elected: bool = False
 
     def get_multiple(self, step: int) -> int:
         """Return how many times the limit of a step each signer may pass."""
@@ -64,26 +81,21 @@ class Duty:
         return DutyKind.words()[self.number].replace(" ", "_")
 
 
+def get_duties(rules: ControlsRules) -> dict[int, Duty]:
+    """Return the duties of a version by their numbers."""
+    return IMPREST_DUTIES if rules.imprest_limits else DUTIES
+
+
+def get_duty(rules: ControlsRules, number: int) -> Duty:
+    """Return the duty as which a version judges a kind of work."""
+    return IMPREST_DUTIES[MERGED.get(number, number)] if rules.imprest_limits else DUTIES[number]
+
+
 def get_limits(view: View, duty: Duty, asset: int, defaults: Limits | None = None) -> Limits:
     """Return the limits in force: those of a bylaw, or else the defaults."""
     key = LIMITS.prefix + bytes((duty.number,)) + asset.to_bytes(4, "big")
     decided = LIMITS.get(view, key) if duty.is_adjustable else None
     return decided or defaults or duty.defaults(view, asset)
-
-
-def get_tiers(view: View, asset: int) -> Tiers:
-    """Return the payment tiers of an asset, from which most limits derive."""
-    return TIERS.get(view, TIERS.key(asset)) or Tiers()
-
-
-def list_tills(view: View, asset: int) -> list[Cashier]:
-    """List the limits of all who are tellers of an asset."""
-    return [row for key, row in CASHIERS.scan(view) if CASHIERS.parts(key)[1] == asset and row.float_limit]
-
-
-def multiply(amount: int, factor: int) -> int:
-    """Return a multiple of an amount that is still an amount."""
-    return min(amount * factor, ANY)
 
 
 def _fixed(one: int, two: int, three: int, board: int, wait_days: int = 0) -> Callable[[View, int], Limits]:
@@ -134,6 +146,41 @@ def _status_limits(view: View, _asset: int) -> Limits:
     return Limits(0, two, 0, board, wait_days=7)
 
 
+def _imprest_payment_limits(view: View, asset: int) -> Limits:
+    """Return limits that follow the five amounts. Only a bylaw can bound the board, or change its wait."""
+    amounts, bylaws = get_amounts(view, asset), list_payment_bylaws(view, asset)
+    board = min([limits.board for limits in bylaws], default=ANY)
+    wait_days = max([limits.wait_days for limits in bylaws], default=BOARD_WAIT_DAYS)
+    return Limits(amounts.petty, amounts.payment, amounts.review, board, wait_days)
+
+
+def _until_review_limit(least: int) -> Callable[[View, int], Limits]:
+    def find_limits(view: View, asset: int) -> Limits:
+        limit = get_amounts(view, asset).review
+        return Limits(limit if least == Step.ONE else 0, limit, ANY, ANY)
+
+    return find_limits
+
+
+def _freeze_limits(view: View, _asset: int) -> Limits:
+    return Limits(_count_part_of_members(view, 2, least=2), 0, 0, ANY)
+
+
+def _of_amounts(number: int, limits: Callable[[View, int], Limits]) -> Duty:
+    return Duty(number, limits, period_days=0, is_money=True, is_adjustable=False, is_imprest=True)
+
+
+def _add_second_officers(duty: Duty) -> Duty:
+    """Let the manager and treasurers countersign, except where the board or a committee decides.
+
+    Nor do they help to stop the elected officers who oversee them.
+    """
+    if duty.number in (*_OF_THE_BOARD, DutyKind.LOAN_APPROVAL, DutyKind.ELECTED_STOP):
+        return duty
+    checkers = tuple(dict.fromkeys((*duty.checkers, *SECOND_OFFICERS)))
+    return replace(duty, checkers=checkers, waits_from=Step.BOARD, needs_elected=True)
+
+
 _DUTIES: Final = (
     Duty(DutyKind.ROUTINE, _fixed(ANY, 0, 0, 0), is_adjustable=False),
     Duty(DutyKind.REVIEW, _fixed(0, ANY, 0, 0), is_adjustable=False),
@@ -168,3 +215,23 @@ _DUTIES: Final = (
     Duty(DutyKind.PAY_OUT, _payout_limits, (TREASURER,), period_days=1, is_money=True),
 )
 DUTIES: Final = {duty.number: duty for duty in _DUTIES}
+
+_CHANGED: Final = (
+    Duty(DutyKind.RECORD, _fixed(0, ANY, 0, 0), is_money=True, is_adjustable=False),
+    _of_amounts(DutyKind.PAYMENT, _imprest_payment_limits),
+    _of_amounts(DutyKind.BANK_CREDIT, _until_review_limit(Step.TWO)),
+    _of_amounts(DutyKind.PAY_OUT, _until_review_limit(Step.TWO)),
+    _of_amounts(DutyKind.CASH_BANKED, _until_review_limit(Step.ONE)),
+    _of_amounts(DutyKind.LOAN_OVERRIDE, _until_review_limit(Step.ONE)),
+    replace(DUTIES[DutyKind.ADMISSION], is_imprest=True),
+    replace(DUTIES[DutyKind.STREAM], defaults=_fixed(0, 0, 0, ANY, BOARD_WAIT_DAYS)),
+    Duty(
+        DutyKind.CONTACT_CHANGE, _fixed(0, ANY, 0, 0), (REGISTRAR, CASHIER, SUPERVISORS), is_adjustable=False
+    ),
+    Duty(DutyKind.FREEZE, _freeze_limits),
+    Duty(DutyKind.MONTHLY_REVIEW, _fixed(0, 0, ANY, ANY), is_adjustable=False),
+    Duty(DutyKind.KEY_CHANGE, _fixed(0, 0, ANY, ANY), is_adjustable=False),
+)
+IMPREST_DUTIES: Final = {
+    duty.number: _add_second_officers(duty) for duty in (*_DUTIES, *_CHANGED) if duty.number not in MERGED
+}

@@ -55,3 +55,18 @@ class ControlsError(ContractError):
         ("Internal control does not accept these values.", "Correct the value that the rule names."),
         ("内部控制不接受这些数值。", "请更正规则指出的数值。"))
     # fmt: on
+
+
+class ApprovalError(ContractError):
+    """Why a review cannot be signed, or a request cannot be declined."""
+
+    # fmt: off
+    REVIEW_PERIOD = (5214, Retry.CHANGE,
+        ("This review ends before the last one was signed, or in a block that does not exist yet.",
+         "Open the review again, and sign the list as it is now."),
+        ("这次复核的截止点早于上次复核的签署时间，或者所指的区块尚不存在。",
+         "请重新打开复核，签署当前的清单。"))
+    NO_REASON = (5215, Retry.CHANGE,
+        ("A request can be declined only with a reason.", "Tell its maker why you decline it."),
+        ("拒绝审批事项时必须说明理由。", "请向经办人说明拒绝的理由。"))
+    # fmt: on

@@ -6,14 +6,18 @@ from protocol.contracts.acts import WaitDays
 from protocol.contracts.controls.records import (
     APPROVALS_MAX,
     ID,
+    Amounts,
     DutyNumber,
+    ReasonText,
     RequestId,
+    SourceNumber,
     StepNumber,
 )
+from protocol.contracts.members.records import MemberId
 from protocol.types import Address
 from protocol.vm.events import EventRecord, event
-from protocol.vm.records import AtMost
-from protocol.vm.values import Time, Uint8, Uint32
+from protocol.vm.records import AtMost, Inline
+from protocol.vm.values import AssetId, Hash, Time, Uint8, Uint32, Uint48
 
 
 @event(ID, 1, zh="{officer}在无人复核的情况下办理了{duty}")
@@ -105,3 +109,40 @@ class Marked(EventRecord):
     """An account no longer speaks for the key from which its address was made."""
 
     account: Address
+
+
+@event(ID, 12, zh="限额已改为：小额{petty}，柜台{counter}，付款{payment}，尾箱{till}，复核{review}")
+class AmountsSet(EventRecord):
+    """The five limits on officers have changed."""
+
+    asset: AssetId
+    amounts: Inline[Amounts]
+
+
+@event(ID, 13, zh="第{number}次月度复核已完成，截至区块{through}")
+class Reviewed(EventRecord):
+    """The acts up to a block have been reviewed, and no longer count against the limits."""
+
+    number: Uint32
+    through: Uint48
+    document: Hash
+
+
+@event(ID, 14, zh="{by}已拒绝{number}号{source}：{reason}")
+class Declined(EventRecord):
+    """An officer has declined a request, or has voted against a resolution."""
+
+    source: SourceNumber
+    number: Uint48
+    maker: Address
+    by: Address
+    reason: ReasonText
+    has_ended: bool
+
+
+@event(ID, 15, zh="已登记职员{officer}就是{member}")
+class MembershipLinked(EventRecord):
+    """The member number of an officer who works with another account has been recorded."""
+
+    officer: Address
+    member: Annotated[MemberId, "0: none"]

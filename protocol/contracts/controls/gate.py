@@ -1,40 +1,36 @@
 """The gate: one rule for every officer's call.
 
 A call passes at the lowest step (one, two or three officers, or the board) that has room for its amount in
-the running period and whose people have signed. It is added to that step and to all higher ones, so pieces
+the running sum and whose people have signed. It is added to that step and to all higher ones, so pieces
 need at least what their sum needs. The signature of a party, or of an officer who is stopped, does not count.
 """
 
 from collections.abc import Sequence
-from dataclasses import dataclass, field
-from typing import Final, TypeAlias
+from dataclasses import dataclass, field, replace
 
-from protocol.contracts.acts import ANY, Act, Limits, Step
-from protocol.contracts.controls.duties import DUTIES, get_limits
+from protocol.contracts.acts import ANY, Act, DutyKind, Limits, Step
+from protocol.contracts.controls.duties import Duty, get_duty
 from protocol.contracts.controls.errors import ControlsError
 from protocol.contracts.controls.events import Countersigned, Waived
 from protocol.contracts.controls.officers import UNREACHABLE, Officers
+from protocol.contracts.controls.persons import drop_repeated_persons, list_accounts
 from protocol.contracts.controls.records import (
     APPROVALS_MAX,
     CHECKERS_MAX,
-    METERS,
+    LIMITS,
     PARTIES_MAX,
     STEPS,
     VOUCHERS,
-    Meter,
     Need,
-    Voucher,
 )
+from protocol.contracts.controls.roles import LOAN_OFFICER, SUPERVISORS
+from protocol.contracts.controls.sums import Sum, Sums
+from protocol.contracts.controls_rules import ControlsRules
 from protocol.contracts.restrictions import is_stopped
 from protocol.errors import CallFailed, Reason
 from protocol.money import SECONDS_PER_DAY
 from protocol.types import Address
-from protocol.vm.context import Context
-
-_UNUSED: Final = Meter(0, (0, 0, 0, 0))
-
-_Sum: TypeAlias = tuple[bytes, Meter]
-"""The key of a meter, and the meter as it counts now."""
+from protocol.vm.context import Context, fail
 
 
 @dataclass(slots=True)
@@ -61,25 +57,43 @@ class Attempt:
 
 def judge(ctx: Context, maker: Address, act: Act) -> CallFailed | None:
     """Count a call against its limits; returns why it may not stand, or None."""
-    duty = DUTIES[act.duty]
-    limits = get_limits(ctx.view, duty, act.asset, act.defaults)
-    of_party = None if act.counted_for is None else _read_sum(ctx, act, act.counted_for, of_signer=False)
-    is_daily_work = act.least_step == Step.ONE and not duty.waits_alone
+    rules = ControlsRules.of(ctx)
+    duty = get_duty(rules, act.duty)
+    if rules.imprest_limits:
+        act = _complete(ctx, duty, act)
+    sums = Sums(ctx, duty, act)
+    is_daily_work = act.least_step == Step.ONE and not duty.waits_alone and act.makers is None
     if is_daily_work and maker not in act.parties and not ctx.grant and not _is_for_board(ctx):
-        own = _read_signer_sum(ctx, act, maker)
-        if _has_room(act, limits, Step.ONE, of_party) and _has_room(
-            act, limits, Step.ONE, own, of_signer=True
-        ):
-            _charge(
-                ctx, act, limits, Step.ONE, (of_party, own)
-            )  # daily work, which needs no look at the officers
+        own = sums.read_own(maker)
+        if sums.has_room(Step.ONE) and sums.has_own_room(Step.ONE, own):
+            sums.charge(maker, Step.ONE, (own,))  # daily work, which needs no look at the officers
             return None
-    steps = [step for step in STEPS[act.least_step - 1 :] if _has_room(act, limits, step, of_party)]
+    steps = [step for step in STEPS[act.least_step - 1 :] if sums.has_room(step)]
     if not steps:
-        most = max([limits.at(step) for step in STEPS[act.least_step - 1 :]])
-        total = min(ANY, act.amount + (0 if of_party is None else of_party[1].used[-1]))
+        most = max([sums.limits.at(step) for step in STEPS[act.least_step - 1 :]])
+        total = min(ANY, act.amount + sums.meter.used[-1])
         return CallFailed(ControlsError.FOR_MEMBERS, Reason(f"controls.{duty.name}", most, total))
-    return _Review(ctx, maker, act, limits, of_party, steps).decide()
+    return _Decision(ctx, maker, duty, act, sums, steps).decide()
+
+
+def _complete(ctx: Context, duty: Duty, act: Act) -> Act:
+    """Add the other accounts of an act's parties, and move it to the duty whose sum it joins.
+
+    A waiver keeps its own second officers, and needs at least the step that a bylaw on waivers asks for.
+    """
+    parties = list_accounts(ctx.view, act.parties)
+    if act.duty == DutyKind.WAIVER:
+        bylaw = LIMITS.get(ctx.view, LIMITS.key(act.duty, act.asset))
+        limits = bylaw or Limits(ANY, ANY, ANY, ANY)
+        steps = [step for step in STEPS if act.amount <= limits.at(step)]
+        if not steps:
+            fail(ControlsError.FOR_MEMBERS, "controls.waiver", max(map(limits.at, STEPS)), act.amount)
+        act = replace(act, checkers=(*act.checkers, LOAN_OFFICER), least_step=max(act.least_step, steps[0]))
+    return (
+        act
+        if (duty.number, parties) == (act.duty, act.parties)
+        else replace(act, duty=duty.number, parties=parties)
+    )
 
 
 def _is_for_board(ctx: Context) -> bool:
@@ -87,7 +101,7 @@ def _is_for_board(ctx: Context) -> bool:
     return isinstance(attempt, Attempt) and attempt.is_for_board
 
 
-class _Review:
+class _Decision:
     """The decision on a call that its maker cannot pass alone.
 
     Args:
@@ -95,31 +109,44 @@ class _Review:
     """
 
     def __init__(
-        self, ctx: Context, maker: Address, act: Act, limits: Limits, of_party: _Sum | None, steps: list[int]
+        self, ctx: Context, maker: Address, duty: Duty, act: Act, sums: Sums, steps: list[int]
     ) -> None:
         attempt = ctx.environment.attempt
         self.attempt = attempt if isinstance(attempt, Attempt) else None
         self.is_for_board = _is_for_board(ctx)
-        self.rule = f"controls.{DUTIES[act.duty].name}"
-        self.ctx, self.maker, self.act, self.limits = ctx, maker, act, limits
-        self.of_party, self.steps = of_party, steps
-        self.waits_alone = DUTIES[act.duty].waits_alone
+        self.rule = f"controls.{duty.name}"
+        self.ctx, self.maker, self.act, self.duty = ctx, maker, act, duty
+        self.sums, self.steps = sums, steps
+        self.waits_alone = duty.waits_alone
         self.officers = Officers(ctx.view)
-        self.roles = tuple(dict.fromkeys((*DUTIES[act.duty].checkers, *act.checkers)))
+        self.roles = tuple(dict.fromkeys((*duty.checkers, *act.checkers)))
         others = self.officers.list_checkers(self.roles) if act.countersigner is None else [act.countersigner]
-        self.checkers = [] if self.is_for_board else [maker, *others]
-        self.signers = [
-            signer
-            for signer in dict.fromkeys(self._list_signatures())
-            if signer not in act.parties and not is_stopped(ctx.view, signer)
+        self.checkers = [*((maker,) if act.makers is None else act.makers), *others]
+        given = [
+            one for one in self._list_signatures() if one not in act.parties and not is_stopped(ctx.view, one)
         ]
+        self.signers = drop_repeated_persons(ctx.view, given)
+
+    def _list_checkers(self, step: int) -> list[Address]:
+        """List whose signatures count at a step. Among three officers, a supervisor always does."""
+        if self.is_for_board or step == Step.BOARD:
+            return []
+        elected = self.officers.list_holders(SUPERVISORS) if self._needs_elected(step) else []
+        return list(dict.fromkeys([*self.checkers, *elected]))
+
+    def _needs_elected(self, step: int) -> bool:
+        return step == Step.THREE and self.duty.needs_elected
+
+    def _lacks_elected(self, step: int, signers: Sequence[Address]) -> bool:
+        return self._needs_elected(step) and not any(map(self.officers.is_elected, signers))
 
     def _list_signatures(self) -> tuple[Address, ...]:
         actors = self.ctx.environment.actors
         if self.ctx.grant:
             # Whoever acts by a grant is one person with the grantor, and has the interests of both.
             return () if any(actor in self.act.parties for actor in actors) else (self.maker,)
-        return (*(actors if self.attempt is None else self.attempt.signers), *self.act.signed)
+        present = [actor for actor in actors if actor not in self.ctx.environment.at_counter]
+        return (*(present if self.attempt is None else self.attempt.signers), *self.act.signed)
 
     def decide(self) -> CallFailed | None:
         """Pass the call at the lowest step that its signatures reach, or say what it lacks.
@@ -128,7 +155,7 @@ class _Review:
         """
         for step in sorted(self.steps, key=lambda step: self.waits_alone and step == Step.ONE):
             sums = self._list_sums_with_room(step, self.signers)
-            if len(sums) >= step:
+            if len(sums) >= step and not self._lacks_elected(step, self.signers):
                 return self._pass(step, sums)
             if self._is_resolution(self.signers):
                 self.officers.note_resolution(self.signers, self.act.parties)
@@ -146,23 +173,23 @@ class _Review:
     def _is_waived(self) -> bool:
         return self.officers.is_waived(self.maker, self.roles)
 
-    def _list_sums_with_room(self, step: int, signers: Sequence[Address]) -> list[_Sum | None]:
+    def _list_sums_with_room(self, step: int, signers: Sequence[Address]) -> list[Sum | None]:
         """List the own sums of those signers who may countersign at a step and have not used it up."""
-        counted = [] if step == Step.BOARD else [signer for signer in signers if signer in self.checkers]
-        sums = [_read_signer_sum(self.ctx, self.act, signer) for signer in counted]
-        return [own for own in sums if _has_room(self.act, self.limits, step, own, of_signer=True)]
+        checkers = self._list_checkers(step)
+        sums = [self.sums.read_own(signer) for signer in signers if signer in checkers]
+        return [own for own in sums if self.sums.has_own_room(step, own)]
 
     def _get_wait_days(self, step: int) -> int:
-        waits = step == Step.ONE if self.waits_alone else step >= Step.THREE
-        return self.limits.wait_days if waits and not self.act.has_waited else 0
+        waits = step == Step.ONE if self.waits_alone else step >= self.duty.waits_from
+        return self.sums.limits.wait_days if waits and not self.act.has_waited else 0
 
-    def _pass(self, step: int, sums: list[_Sum | None]) -> CallFailed | None:
+    def _pass(self, step: int, sums: list[Sum | None]) -> CallFailed | None:
         act, attempt, wait = self.act, self.attempt, self._get_wait_days(step) * SECONDS_PER_DAY
         if attempt is not None:
-            others = [one for one in self.checkers if one not in (*act.parties, *self.signers)]
+            others = [one for one in self._list_checkers(step) if one not in (*act.parties, *self.signers)]
             can_end_wait = list(dict.fromkeys(others)) if wait and self.waits_alone else []
             attempt.needs.append(self._describe(step, 0, can_end_wait))
-        _charge(self.ctx, act, self.limits, step, (self.of_party, *sums))
+        self.sums.charge(self.maker, step, sums)
         if wait and self._is_waived():
             self.ctx.emit(Waived(self.maker, act.duty))
         elif wait and attempt is None:
@@ -183,7 +210,7 @@ class _Review:
             return CallFailed(ControlsError.SIGNATURES, Reason(self.rule, Step.words()[step], missing))
         self.attempt.needs.append(self._describe(step, missing, eligible))
         sums = self._list_sums_with_room(step, self.signers)
-        _charge(self.ctx, self.act, self.limits, step, (self.of_party, *sums))
+        self.sums.charge(self.maker, step, sums)
         return None
 
     def _find_nearest_step(self) -> tuple[int, int, list[Address]] | None:
@@ -195,11 +222,13 @@ class _Review:
         for step in self.steps:
             others = [
                 checker
-                for checker in dict.fromkeys(self.checkers)
+                for checker in self._list_checkers(step)
                 if checker not in (*parties, *self.signers) and self._list_sums_with_room(step, (checker,))
             ]
             missing = step - len(self._list_sums_with_room(step, self.signers))
-            if missing <= len(others):
+            if missing <= 1 and self._lacks_elected(step, self.signers):
+                missing, others = 1, list(filter(officers.is_elected, others))
+            if missing <= len(others) and not self._lacks_elected(step, [*self.signers, *others]):
                 return step, missing, others
             if is_resolvable:
                 missing = min(UNREACHABLE, officers.count_missing_votes(self.signers, parties))
@@ -208,7 +237,7 @@ class _Review:
 
     def _describe(self, step: int, missing: int, eligible: list[Address]) -> Need:
         act, view = self.act, self.ctx.view
-        meter = _UNUSED if self.of_party is None else self.of_party[1]
+        meter = self.sums.meter
         voucher = None if act.voucher is None else VOUCHERS.get(view, VOUCHERS.key(act.voucher))
         return Need(
             act.duty,
@@ -226,37 +255,3 @@ class _Review:
             may_object=act.may_object,
             voucher_paid=0 if voucher is None else voucher.paid,
         )
-
-
-def _read_sum(ctx: Context, act: Act, account: bytes, *, of_signer: bool) -> _Sum:
-    duty = DUTIES[act.duty]
-    key = METERS.prefix + bytes((duty.number,)) + act.asset.to_bytes(4, "big") + bytes((of_signer,)) + account
-    meter = METERS.get(ctx.view, key)
-    period = duty.period_days * SECONDS_PER_DAY
-    return key, _UNUSED if meter is None or (
-        period and meter.since + period <= ctx.environment.time
-    ) else meter
-
-
-def _read_signer_sum(ctx: Context, act: Act, signer: Address) -> _Sum | None:
-    return _read_sum(ctx, act, signer, of_signer=True) if DUTIES[act.duty].signer_multiple else None
-
-
-def _has_room(act: Act, limits: Limits, step: int, counted: _Sum | None, *, of_signer: bool = False) -> bool:
-    """Return whether a step can still pass a call, given the sum of its beneficiary or of a signer."""
-    limit = limits.at(step)
-    used = 0 if counted is None else counted[1].used[step - 1]
-    multiple = DUTIES[act.duty].get_multiple(step) if of_signer and counted is not None else 1
-    return limit == ANY or used + act.amount <= limit * multiple
-
-
-def _charge(ctx: Context, act: Act, limits: Limits, step: int, sums: Sequence[_Sum | None]) -> None:
-    view, now, amount = ctx.view, ctx.environment.time, act.amount
-    for key, meter in filter(None, sums):
-        if step > Step.ONE and not DUTIES[act.duty].period_days and limits.at(step) == ANY:
-            METERS.delete(view, key)  # a countersignature that has no limit of its own ends the period
-        else:
-            used = meter.used[: step - 1] + tuple([min(n + amount, ANY) for n in meter.used[step - 1 :]])
-            METERS.put(view, key, Meter(meter.since or now, used))
-    if act.voucher is not None:
-        VOUCHERS.put(view, VOUCHERS.key(act.voucher), Voucher(now))

@@ -8,14 +8,18 @@ from protocol.codec import Value
 from protocol.contracts.acts import Act, Control, DutyKind
 from protocol.contracts.controls.errors import ControlsError
 from protocol.contracts.controls.gate import judge
+from protocol.contracts.controls.officers import Officers
+from protocol.contracts.controls.roles import BOOKKEEPER, MANAGER, PREPARERS, SECOND_OFFICERS
 from protocol.contracts.controls.safeguards import AFTER, BEFORE
 from protocol.contracts.controls.table import TABLE
+from protocol.contracts.controls.treasury_calls import REPLACED
+from protocol.contracts.controls_rules import ControlsRules
 from protocol.contracts.members.records import BOARD, MEMBER, find_member
 from protocol.contracts.registry.records import COUNCIL
 from protocol.contracts.restrictions import is_stopped
 from protocol.types import Address
-from protocol.vm.context import Context, fail
-from protocol.vm.contract import Contract, Method, Role
+from protocol.vm.context import Context, check_capability, fail
+from protocol.vm.contract import Contract, Method, Role, Signed
 from protocol.vm.kinds import ADDRESS
 
 _ALSO_FOR_THE_BOARD: Final = ("assets.set_cashier", "members.attest_kyc")
@@ -46,11 +50,47 @@ def list_roles(method: Method) -> tuple[str, ...]:
     return tuple([capability.name for capability in method.capabilities if isinstance(capability, Role)])
 
 
-def guard(contract: Contract, method: Method) -> Method:
-    """Return a method as it runs under internal control."""
+def list_added_roles(contract: Contract, method: Method) -> tuple[str, ...]:
+    """List the roles that may call a method under today's rules, whether or not it declares them."""
+    name = _name(contract, method)
+    if name in ("treasury.request", "treasury.book") or (name and BOOKKEEPER in list_roles(method)):
+        return PREPARERS
+    if name in REPLACED and contract.name == "treasury":
+        return (*SECOND_OFFICERS, BOARD)
+    return (MANAGER,) if name == "controls.stop" else ()
+
+
+def guard(version: int, contract: Contract, method: Method) -> Method:
+    """Return a method as it runs under a version of internal control."""
+    rules, name = ControlsRules.at(version), _name(contract, method)
+    if rules.one_queue and name in REPLACED:
+        return replace(method, run=REPLACED[name])
+    gated = _gate(contract, method)
+    added = list_added_roles(contract, method) if rules.imprest_limits and name not in REPLACED else ()
+    if not added:
+        return gated
+    roles = [Role(role) for role in added if role not in list_roles(gated)]
+    gated = replace(gated, capabilities=(*gated.capabilities, *roles))
+    return _admit_founders(gated) if added == PREPARERS else gated
+
+
+def _admit_founders(method: Method) -> Method:
+    """Let founders call a method as directors could, although they hold no role until they hand over."""
+
+    def run(ctx: Context, *arguments: Value) -> Value:
+        officers = Officers(ctx.view)
+        if ctx.actor is None or ctx.actor not in (*officers.founders, officers.state.sole):
+            check_capability(ctx, method)
+        return method.run(ctx, *arguments)
+
+    assert method.owner_at < 0, "the work of preparers has no owner"
+    return replace(method, run=run, capabilities=(*method.capabilities, Signed()))
+
+
+def _gate(contract: Contract, method: Method) -> Method:
     name, control = _name(contract, method), find_control(contract, method)
     run, before, after = method.run, BEFORE.get(name), AFTER.get(name)
-    if control is None and after is None:
+    if control is None and before is None and after is None:
         return method
     describe = None if control is None else control.describe or _describe_by_arguments(method, control)
 

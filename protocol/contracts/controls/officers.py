@@ -12,8 +12,18 @@ from typing import Final
 from protocol.contracts import auth
 from protocol.contracts.assets.records import CASHIERS, CUSTODIANS
 from protocol.contracts.bank_links import find_link
+from protocol.contracts.controls.persons import find_person
 from protocol.contracts.controls.records import BOARD_STATE, Board
-from protocol.contracts.controls.roles import CASHIER, CUSTODIAN, ELECTED, NOT_PERSONS, SUPERVISORS
+from protocol.contracts.controls.roles import (
+    CASHIER,
+    CUSTODIAN,
+    ELECTED,
+    MANAGER,
+    PREPARERS,
+    SUPERVISORS,
+    list_unsigning,
+)
+from protocol.contracts.controls_rules import ControlsRules
 from protocol.contracts.members.records import BOARD, OFFICES
 from protocol.contracts.multisig.records import RULES
 from protocol.contracts.policies import AccountLeaf, KeyLeaf, Policy, RoleLeaf
@@ -73,7 +83,7 @@ class Officers:
     """
 
     def __init__(self, view: View) -> None:
-        self._view = view
+        self._view, self.rules = view, ControlsRules.after(view)
         self.state = BOARD_STATE.get(view, BOARD_STATE.prefix) or Board()
         held: list[tuple[Address, str]] = [auth.ROLES.parts(key) for key, _ in auth.ROLES.scan(view)]
         self.founding = [FoundingAccount(view, account) for account, role in held if role == COUNCIL]
@@ -104,19 +114,31 @@ class Officers:
         """List who holds at least one of some roles."""
         return [account for account, held in self.roles.items() if any(role in roles for role in held)]
 
-    def list_persons(self) -> list[Address]:
-        """List everybody who can count as a second person."""
-        holders = [account for account, held in self.roles.items() if any(r not in NOT_PERSONS for r in held)]
+    def list_persons(self, *, in_resolution: bool = False) -> list[Address]:
+        """List everybody who can count as a second person. In a resolution, the manager cannot."""
+        left_out = (*list_unsigning(self.rules), *((MANAGER,) if in_resolution else ()))
+        holders = [account for account, held in self.roles.items() if any(r not in left_out for r in held)]
         return list(dict.fromkeys([*holders, *self.founders]))
 
     def list_checkers(self, roles: Sequence[str]) -> list[Address]:
         """List who may countersign for a duty: the holders of its roles, the directors and the founders."""
-        holders = self.list_holders(BOARD, *[role for role in roles if role not in NOT_PERSONS])
+        holders = self.list_holders(
+            BOARD, *[role for role in roles if role not in list_unsigning(self.rules)]
+        )
         return list(dict.fromkeys([*holders, *self.founders]))
 
     def is_officer(self, account: Address) -> bool:
         """Return whether an account holds any role, or is a founder or a founding account."""
         return account in self.roles or account in self.founders or self.is_founding(account)
+
+    def is_insider(self, account: Address) -> bool:
+        """Return whether an account is an officer's, or the membership of one who works with another."""
+        return self.is_officer(account) or any(find_person(self._view, one) == account for one in self.roles)
+
+    def may_prepare(self, account: Address | None) -> bool:
+        """Return whether an account has a role that prepares work in the accounts and at the bank."""
+        is_sole = account is not None and account == self.state.sole
+        return is_sole or account in self.list_checkers(PREPARERS) or self.is_founding(account)
 
     def is_elected(self, account: Address) -> bool:
         """Return whether an account is that of a director, a supervisor or a founder."""
@@ -145,7 +167,7 @@ class Officers:
         """List whose approval can help to make a resolution."""
         free = [director for director in self.directors if director not in parties]
         # A board with one free director has its majority in that director, and needs any second officer.
-        voters = self.list_persons() if len(free) == 1 else [*free, *self.founders]
+        voters = self.list_persons(in_resolution=True) if len(free) == 1 else [*free, *self.founders]
         return [voter for voter in dict.fromkeys(voters) if voter not in parties]
 
     def count_missing_directors(self, signers: Sequence[Address], parties: Sequence[Address]) -> int:
@@ -154,7 +176,7 @@ class Officers:
         if not free or not self._can_take_over():
             return UNREACHABLE
         majority = len(free) // 2 + 1 - len([director for director in free if director in signers])
-        second = 2 - len([person for person in self.list_persons() if person in signers])
+        second = 2 - len([person for person in self.list_persons(in_resolution=True) if person in signers])
         return max(0, majority, second)
 
     def _count_missing_founders(self, signers: Sequence[Address], parties: Sequence[Address]) -> int:

@@ -5,27 +5,32 @@ from typing import Annotated
 from protocol.contracts import auth
 from protocol.contracts.acts import Limits
 from protocol.contracts.controls.bylaws import get_cash_ceiling
-from protocol.contracts.controls.duties import DUTIES, get_limits
+from protocol.contracts.controls.duties import DUTIES, get_duties, get_duty, get_limits
 from protocol.contracts.controls.officers import Officers
 from protocol.contracts.controls.records import (
     ACCEPTED_PAIRS,
     BY_SUBJECT,
     ID,
+    MEMBERSHIPS,
     NEEDS,
     PROGRAMS,
     REQUESTS,
+    VOTES_AGAINST,
     VOUCHERS,
     AcceptedPair,
     CashCeiling,
     DutyAsset,
     DutyNumber,
+    Membership,
     Need,
     Request,
     RequestId,
+    VoteAgainst,
     Voucher,
 )
 from protocol.contracts.controls.requests import list_needs
 from protocol.contracts.controls.roles import list_incompatible
+from protocol.contracts.controls_rules import ControlsRules
 from protocol.contracts.restrictions import MARKS, STOPS, Mark, Stop
 from protocol.contracts.stored import ProgramBytes, load_program
 from protocol.params import QUERY_ITEMS_MAX
@@ -70,13 +75,20 @@ class StopAnswer(Record):
     record: Inline[Stop]
 
 
+class VoteAnswer(Record):
+    """A vote against a resolution, with its voter."""
+
+    voter: Address
+    record: Inline[VoteAgainst]
+
+
 class DutyAnswer(Record):
     """A duty with the limits in force."""
 
     duty: DutyNumber
     asset: DutyAsset
     limits: Inline[Limits]
-    period_days: Annotated[Uint8, "0: the period lasts until somebody countersigns"]
+    period_days: Annotated[Uint8, "0: the period lasts until a review, or in version 1 a countersignature"]
     signer_multiple: Annotated[Uint8, "each signer may pass so many times the limits; 0: not counted"]
     checkers: Annotated[Page[auth.RoleName], "roles that may countersign, besides directors"]
 
@@ -132,14 +144,18 @@ def query_board(ctx: QueryContext) -> BoardAnswer:
 @query(ID)
 def query_officers(ctx: QueryContext, after: After[Address]) -> Page[OfficerAnswer]:
     """List everybody who holds a role, is a teller or is a custodian, in the order of their addresses."""
-    roles = Officers(ctx.view).roles
+    roles, rules = Officers(ctx.view).roles, ControlsRules.after(ctx.view)
     accounts = [account for account in sorted(roles) if after is None or account > after]
     return tuple(
         [
             OfficerAnswer(
                 account,
                 tuple(sorted(set(roles[account]))[:QUERY_ITEMS_MAX]),
-                tuple([AcceptedPair(*pair) for pair in list_incompatible(roles[account])][:QUERY_ITEMS_MAX]),
+                tuple(
+                    [AcceptedPair(*pair) for pair in list_incompatible(roles[account], rules)][
+                        :QUERY_ITEMS_MAX
+                    ]
+                ),
                 STOPS.get(ctx.view, STOPS.key(account)),
             )
             for account in accounts[:QUERY_ITEMS_MAX]
@@ -169,12 +185,13 @@ def query_mark(ctx: QueryContext, account: Address) -> Mark | None:
 @query(ID)
 def query_duties(ctx: QueryContext, asset: AssetId) -> Page[DutyAnswer]:
     """List the duties with their limits, with amounts of money in one asset."""
-    answers = []
-    for _, duty in sorted(DUTIES.items()):
+    answers, rules = [], ControlsRules.after(ctx.view)
+    for number in sorted(DUTIES | get_duties(rules)):
+        duty = get_duty(rules, number)
         of_duty = asset if duty.is_money else 0
         limits = get_limits(ctx.view, duty, of_duty)
         answers.append(
-            DutyAnswer(duty.number, of_duty, limits, duty.period_days, duty.signer_multiple, duty.checkers)
+            DutyAnswer(number, of_duty, limits, duty.period_days, duty.signer_multiple, duty.checkers)
         )
     return tuple(answers)
 
@@ -195,3 +212,16 @@ def query_accepted_pairs(ctx: QueryContext) -> Page[AcceptedPair]:
 def query_voucher(ctx: QueryContext, document: Hash) -> Voucher | None:
     """Return when the co-op last paid against a document."""
     return VOUCHERS.get(ctx.view, VOUCHERS.key(document))
+
+
+@query(ID)
+def query_votes_against(ctx: QueryContext, request: RequestId, after: After[Address]) -> Page[VoteAnswer]:
+    """List who has voted against an open resolution, and why."""
+    rows = VOTES_AGAINST.page_rows(ctx.view, request, after=() if after is None else (after,))
+    return tuple([VoteAnswer(voter, row) for (_, voter), row in rows])
+
+
+@query(ID)
+def query_membership(ctx: QueryContext, officer: Address) -> Membership | None:
+    """Return the membership of an officer who works with another account."""
+    return MEMBERSHIPS.get(ctx.view, MEMBERSHIPS.key(officer))

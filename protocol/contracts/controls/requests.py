@@ -4,6 +4,8 @@ from typing import Annotated, Final
 
 from protocol import codec, crypto
 from protocol.contracts import sched
+from protocol.contracts.acts import Step
+from protocol.contracts.controls.duties import get_duty
 from protocol.contracts.controls.errors import ControlsError
 from protocol.contracts.controls.events import Approved, Executed, Expired, Pending, Rejected, Requested
 from protocol.contracts.controls.gate import Attempt
@@ -13,14 +15,19 @@ from protocol.contracts.controls.records import (
     BY_MAKER,
     COUNTER,
     ID,
+    ITEM_REQUESTS,
     NEEDS,
     PROGRAMS,
     REQUESTS,
+    VOTES_AGAINST,
+    ItemRequest,
     Need,
     Request,
     RequestId,
 )
 from protocol.contracts.controls.roles import SUPERVISORS
+from protocol.contracts.controls.treasury_items import TreasuryItem, find_item
+from protocol.contracts.controls_rules import ControlsRules
 from protocol.contracts.restrictions import is_stopped
 from protocol.contracts.stored import ProgramBytes, delete_program, load_program, read_template, save_program
 from protocol.errors import CallFailed, Code
@@ -45,7 +52,7 @@ from protocol.vm.view import View
 OPEN_SECONDS: Final = 14 * SECONDS_PER_DAY
 """A request expires so long after it was filed, or after its waiting period has ended."""
 OPEN_REQUESTS_MAX: Final = 32
-"""Of one maker."""
+"""Of one maker, without those of payments and journal entries."""
 REQUEST_GAS_MAX: Final = JOB_GAS_MAX // 2
 """Of the calls of one request, so that the job that runs it has gas to spare."""
 
@@ -62,8 +69,8 @@ def request(
 
     Rules: 1. a request that could not succeed with any approvals is refused. 2. filing is the first approval.
     """
-    view, now, officers = ctx.view, int(ctx.environment.time), Officers(ctx.view)
-    maker = account = _get_signer(ctx, officers)
+    view, officers = ctx.view, Officers(ctx.view)
+    maker = account = get_signer(ctx, officers)
     if as_founding_board:
         accounts = [
             one.address for one in officers.founding if maker in one.weights and maker in officers.founders
@@ -72,26 +79,53 @@ def request(
             fail(Code.ROLE, "controls.founder", None, maker)
         account = accounts[0]
     calls = _count_plain_calls(read_template(ctx, program, 1))
-    open_requests = len(list(REQUESTS.scan_index(view, BY_MAKER, maker)))
+    own = [number for _, number in REQUESTS.scan_index(view, BY_MAKER, maker)]
+    open_requests = len(
+        [number for number in own if ITEM_REQUESTS.peek(view, ITEM_REQUESTS.key(number)) is None]
+    )
     if open_requests >= OPEN_REQUESTS_MAX:
         fail(ControlsError.TOO_MANY, "controls.open_requests", OPEN_REQUESTS_MAX, open_requests + 1)
+    return file(ctx, program, maker, account, board_calls=calls if as_founding_board else None)
+
+
+def file(
+    ctx: Context,
+    program: bytes,
+    maker: Address,
+    account: Address,
+    approvals: tuple[Address, ...] = (),
+    board_calls: int | None = None,
+) -> int:
+    """Store a request and attempt it; returns its number.
+
+    Args:
+        board_calls: how many calls it has, if it runs as the founding account.
+    """
+    view, now = ctx.view, int(ctx.environment.time)
     number = COUNTER.count_up(view, "requests")
     save_program(view, PROGRAMS, number, program)
     ctx.emit(Requested(number, maker))
+    for signer in approvals:
+        ctx.emit(Approved(number, signer, approves=True))
     waited = min(ctx.environment.waited, PENDING_DELAY_SECONDS_MAX)
-    row = Request(maker, account, Hash32(crypto.sha256(program)), now, now + OPEN_SECONDS, waited)
+    row = Request(maker, account, Hash32(crypto.sha256(program)), now, now + OPEN_SECONDS, waited, approvals)
     gas_before = view.gas_used
     outcome, attempt = _attempt(ctx, number, row)
-    if outcome.code not in (Code.OK, *_HELD_BACK):
-        assert outcome.reason is not None, "a failure has its reason"
-        raise CallFailed(outcome.code, outcome.reason)
-    if as_founding_board and len(attempt.needs) != calls:
+    check_could_run(outcome)
+    if board_calls not in (None, len(attempt.needs)):
         # The founders lend the board's roles, but not the account's own money or keys.
-        fail(ControlsError.NOT_REQUESTABLE, "controls.board_calls", calls, len(attempt.needs))
+        fail(ControlsError.NOT_REQUESTABLE, "controls.board_calls", board_calls, len(attempt.needs))
     if view.gas_used - gas_before > REQUEST_GAS_MAX:
         fail(Code.LIMIT, "controls.request_gas", REQUEST_GAS_MAX, view.gas_used - gas_before)
     _settle(ctx, number, row, outcome, attempt)
     return number
+
+
+def check_could_run(outcome: Outcome) -> None:
+    """Fail as an attempt did, unless it has run or lacks only approvals or time."""
+    if outcome.code not in (Code.OK, *_HELD_BACK):
+        assert outcome.reason is not None, "a failure has its reason"
+        raise CallFailed(outcome.code, outcome.reason)
 
 
 @method(ID, 2, Signed(), gas=800, pause_seconds_max=0, zh="批准{request}号审批事项")
@@ -99,36 +133,45 @@ def approve(
     ctx: Context, request: RequestId, hash_: Annotated[Hash, "of the program that was read"]
 ) -> Uint32:
     """Approve a request; returns 0 if it has run, or else the code of what it still waits for."""
-    officers, row = Officers(ctx.view), _get_open(ctx, request)
-    signer = _get_signer(ctx, officers)
+    officers, row = Officers(ctx.view), get_open(ctx, request)
+    signer = get_signer(ctx, officers)
     if hash_ != row.hash:
         fail(ControlsError.OTHER_PROGRAM, "controls.hash", row.hash, hash_)
     if signer in (row.maker, *row.approvals):
         fail(ControlsError.NOT_APPROVER, "controls.approved_already", None, signer)
     if not any(could_count(officers, need, signer) for need in list_needs(ctx.view, request)):
         fail(ControlsError.NOT_APPROVER, "controls.approver", None, signer)
-    if len(row.approvals) == APPROVALS_MAX:
+    return add_approvals(ctx, request, row, [signer]).code
+
+
+def add_approvals(ctx: Context, number: int, row: Request, signers: list[Address]) -> Outcome:
+    """Attempt a request with further approvals. An approval replaces the same officer's vote against."""
+    if len(row.approvals) + len(signers) > APPROVALS_MAX:
         fail(Code.LIMIT, "controls.approvals", APPROVALS_MAX, APPROVALS_MAX + 1)
-    ctx.emit(Approved(request, signer, approves=True))
-    return _proceed(ctx, request, replace(row, approvals=(*row.approvals, signer)))
+    for signer in signers:
+        ctx.emit(Approved(number, signer, approves=True))
+        if VOTES_AGAINST.peek(ctx.view, VOTES_AGAINST.key(number, signer)):
+            VOTES_AGAINST.delete(ctx.view, VOTES_AGAINST.key(number, signer))
+    return _proceed(ctx, number, replace(row, approvals=(*row.approvals, *signers)))
 
 
 @method(ID, 3, Signed(), gas=800, pause_seconds_max=0, zh="撤回对{request}号审批事项的批准")
 def withdraw(ctx: Context, request: RequestId) -> Uint32:
     """Withdraw one's approval of a request; if too few are left, its waiting period begins again later."""
-    row, signer = _get_open(ctx, request), ctx.actor
+    row, signer = get_open(ctx, request), ctx.actor
     if signer is None or signer not in row.approvals:
         fail(ControlsError.NOT_APPROVER, "controls.not_approved", None, signer)
     ctx.emit(Approved(request, signer, approves=False))
-    return _proceed(
-        ctx, request, replace(row, approvals=tuple([one for one in row.approvals if one != signer]))
-    )
+    if item := _find_item(ctx, request, row):
+        item.note_approvals(ctx.view, (), withdrawn=signer)
+    left = tuple([one for one in row.approvals if one != signer])
+    return _proceed(ctx, request, replace(row, approvals=left)).code
 
 
 @method(ID, 4, Signed(), gas=200, pause_seconds_max=0, zh="否决{request}号审批事项")
 def reject(ctx: Context, request: RequestId) -> bool:
     """Reject a request: as its maker, as a supervisor who is no party, or as a member who may object."""
-    row, signer = _get_open(ctx, request), ctx.actor
+    row, signer = get_open(ctx, request), ctx.actor
     assert signer is not None, "the capability asks for an actor"
     needs = list_needs(ctx.view, request)
     may_object = any(need.may_object and need.parties[0] == signer for need in needs)
@@ -136,9 +179,20 @@ def reject(ctx: Context, request: RequestId) -> bool:
     may_veto = not is_party and signer in Officers(ctx.view).list_holders(SUPERVISORS)
     if signer not in (row.maker, row.account) and not may_object and not may_veto:
         fail(Code.ROLE, "controls.veto", SUPERVISORS, signer)
-    _delete(ctx, request, row)
-    ctx.emit(Rejected(request, signer))
+    end(ctx, request, row, signer)
     return True
+
+
+def end(ctx: Context, number: int, row: Request, by: Address) -> None:
+    """Reject a request, and the payment or journal entry for which it collects the approvals."""
+    if item := _find_item(ctx, number, row):
+        item.reject(ctx)
+    delete(ctx, number, row)
+    ctx.emit(Rejected(number, by))
+
+
+def _find_item(ctx: Context, number: int, row: Request) -> TreasuryItem | None:
+    return find_item(ctx.view, number, row) if ControlsRules.of(ctx).one_queue else None
 
 
 @method(ID, 5, Signed(), System("sched:controls"), gas=800, pause_seconds_max=0, zh="办理{request}号审批事项")
@@ -151,8 +205,8 @@ def execute(ctx: Context, request: RequestId) -> Uint32:
         ctx.view, REQUESTS.key(request), ControlsError.NO_REQUEST, "controls.request", request
     )
     if ctx.environment.time < row.expires:
-        return _proceed(ctx, request, row)
-    _delete(ctx, request, row)
+        return _proceed(ctx, request, row).code
+    delete(ctx, request, row)
     ctx.emit(Expired(request))
     return int(ControlsError.NO_REQUEST)
 
@@ -170,7 +224,8 @@ def summarise_needs(needs: list[Need]) -> tuple[int, int, tuple[Address, ...]]:
     return most.missing, max([need.wait_days for need in needs]), most.eligible
 
 
-def _get_signer(ctx: Context, officers: Officers) -> Address:
+def get_signer(ctx: Context, officers: Officers) -> Address:
+    """Return the caller, who must be an officer on duty."""
     signer = ctx.actor
     if signer is None or not (signer in officers.list_persons() or officers.is_founding(signer)):
         fail(Code.ROLE, "controls.officer", None, signer)
@@ -179,7 +234,8 @@ def _get_signer(ctx: Context, officers: Officers) -> Address:
     return signer
 
 
-def _get_open(ctx: Context, number: int) -> Request:
+def get_open(ctx: Context, number: int) -> Request:
+    """Return a request that has not expired."""
     row = REQUESTS.get(ctx.view, REQUESTS.key(number))
     if row is None or row.expires <= ctx.environment.time:
         fail(ControlsError.NO_REQUEST, "controls.request", None, number)
@@ -190,7 +246,12 @@ def could_count(officers: Officers, need: Need, signer: Address) -> bool:
     """Return whether an officer's approval could help a call to pass."""
     if signer in need.parties:
         return False
-    helpers = (*officers.list_checkers(need.checkers), *officers.list_voters(need.parties))
+    duty = get_duty(officers.rules, need.duty)
+    roles = need.checkers
+    if officers.rules.imprest_limits:  # The need may be older than these rules.
+        elected = (SUPERVISORS,) if need.step == Step.THREE and duty.needs_elected else ()
+        roles = () if need.step == Step.BOARD else (*roles, *duty.checkers, *elected)
+    helpers = (*officers.list_checkers(roles), *officers.list_voters(need.parties))
     return signer in helpers or officers.is_founding(signer)
 
 
@@ -215,10 +276,10 @@ def _count_plain_calls(template: Template) -> int:
     return len(steps)
 
 
-def _proceed(ctx: Context, number: int, row: Request) -> int:
+def _proceed(ctx: Context, number: int, row: Request) -> Outcome:
     outcome, attempt = _attempt(ctx, number, row)
     _settle(ctx, number, row, outcome, attempt)
-    return outcome.code
+    return outcome
 
 
 def _attempt(ctx: Context, number: int, row: Request) -> tuple[Outcome, Attempt]:
@@ -247,11 +308,14 @@ def _settle(ctx: Context, number: int, row: Request, outcome: Outcome, attempt: 
     """Delete a request that has run, or put it back into the queue with what it now needs."""
     view, now = ctx.view, int(ctx.environment.time)
     if outcome.code == Code.OK:
-        _delete(ctx, number, row)
+        delete(ctx, number, row)
         ctx.emit(Executed(number))
         return
     if outcome.code in _HELD_BACK:
         _replace_needs(view, number, attempt.needs)
+    if item := _find_item(ctx, number, row):
+        ITEM_REQUESTS.put(view, ITEM_REQUESTS.key(number), ItemRequest(item.source, item.number))
+        item.note_approvals(view, attempt.signers)
     was_due = _find_due(row)
     if outcome.code == ControlsError.WAIT:
         signed_at = row.signed_at or now
@@ -280,8 +344,13 @@ def _replace_needs(view: View, number: int, needs: list[Need]) -> None:
         NEEDS.put(view, NEEDS.key(number, position), need)
 
 
-def _delete(ctx: Context, number: int, row: Request) -> None:
+def delete(ctx: Context, number: int, row: Request) -> None:
+    """Delete a request with everything that belongs to it."""
     REQUESTS.delete(ctx.view, REQUESTS.key(number))
+    if ControlsRules.of(ctx).one_queue:
+        ITEM_REQUESTS.delete(ctx.view, ITEM_REQUESTS.key(number))
+        for key, _ in list(VOTES_AGAINST.scan(ctx.view, number)):
+            VOTES_AGAINST.delete(ctx.view, key)
     _replace_needs(ctx.view, number, [])
     delete_program(ctx.view, PROGRAMS, number)
     if row.job:

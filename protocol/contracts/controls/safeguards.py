@@ -5,13 +5,21 @@ from typing import Final
 
 from protocol.codec import Value
 from protocol.contracts.acts import DutyKind
+from protocol.contracts.controls.amount_changes import (
+    follow_bylaw,
+    follow_repeal,
+    follow_teller,
+    follow_tiers,
+)
 from protocol.contracts.controls.bylaws import get_cash_ceiling, is_pair_accepted
 from protocol.contracts.controls.errors import ControlsError
 from protocol.contracts.controls.events import StopEnded, Waived
 from protocol.contracts.controls.officers import Officers
+from protocol.contracts.controls.persons import find_person
 from protocol.contracts.controls.records import CASH_CEILINGS, CashCeiling
 from protocol.contracts.controls.roles import CASHIER, ELECTED, list_incompatible
 from protocol.contracts.controls.stops import put_mark, put_stop
+from protocol.contracts.controls_rules import ControlsRules
 from protocol.contracts.members.records import BOARD, OFFICES, get_member
 from protocol.contracts.recovery import RECOVERIES, RecoveryError
 from protocol.contracts.registry.authority import is_by_members
@@ -30,7 +38,14 @@ def _check_compatible(ctx: Context, holder: Address, role: str) -> None:
         return
     appointed = [OFFICES.parts(key)[1] for key, _ in OFFICES.scan(ctx.view, holder)]
     founder = [BOARD] if holder in officers.founders else []
-    for pair in list_incompatible([role, *appointed, *founder, *officers.roles.get(holder, ())]):
+    person = find_person(ctx.view, holder)
+    held = [
+        name
+        for one, names in officers.roles.items()
+        if find_person(ctx.view, one) == person
+        for name in names
+    ]
+    for pair in list_incompatible([role, *appointed, *founder, *held], ControlsRules.of(ctx)):
         if role in pair and not is_pair_accepted(ctx.view, pair):
             fail(ControlsError.INCOMPATIBLE, "controls.incompatible", *pair)
 
@@ -39,7 +54,13 @@ def _check_grant(ctx: Context, holder: Address, role: str, _term: int) -> None:
     _check_compatible(ctx, holder, role)
 
 
-def _check_teller(ctx: Context, cashier: Address, asset: int, held: int, daily: int, _four_eyes: int) -> None:
+def _check_teller(ctx: Context, cashier: Address, asset: int, held: int, daily: int, four_eyes: int) -> None:
+    _check_ceiling(ctx, cashier, asset, held, daily)
+    if ControlsRules.of(ctx).imprest_limits:
+        follow_teller(ctx, asset, held, four_eyes)
+
+
+def _check_ceiling(ctx: Context, cashier: Address, asset: int, held: int, daily: int) -> None:
     """Keep a teller's limits within the cash ceiling, which is stored before any of them changes."""
     if ctx.environment.height == 0:
         return
@@ -105,10 +126,13 @@ def _note_recovery(ctx: Context, is_recovered: Value, account: Address) -> None:
 BEFORE: Final[dict[str, Callable[..., None]]] = {
     "assets.set_cashier": _check_teller,
     "members.grant_role": _check_grant,
+    "treasury.set_tiers": follow_tiers,
 }
 """Checks that are given the context and the arguments."""
 
 AFTER: Final[dict[str, Callable[..., None]]] = {
+    "controls.set_limits": follow_bylaw,
+    "controls.reset_limits": follow_repeal,
     "members.grant_role": _note_election,
     "members.open_estate": _note_estate,
     "recovery.attest": _confirm_for_founders,

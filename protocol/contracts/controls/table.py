@@ -16,16 +16,19 @@ from protocol.contracts.acts import Act, Control, DutyKind, Step
 from protocol.contracts.assets.deposits import describe_cash_in, describe_confirmation, describe_pending
 from protocol.contracts.assets.records import AUDITOR
 from protocol.contracts.auth import REGISTRAR, has_role
-from protocol.contracts.controls.duties import get_tiers
+from protocol.contracts.controls.amounts import get_tiers
 from protocol.contracts.controls.errors import ControlsError
 from protocol.contracts.controls.officers import Officers
 from protocol.contracts.controls.records import ID
-from protocol.contracts.controls.roles import CASHIER, CUSTODIAN, ELECTED, SUPERVISORS
+from protocol.contracts.controls.roles import CASHIER, CUSTODIAN, ELECTED, MANAGER, SUPERVISORS
+from protocol.contracts.controls_rules import ControlsRules
 from protocol.contracts.ledger.accounts import AccountName
 from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.holds import get_hold
 from protocol.contracts.lending import records as loans
+from protocol.contracts.lending.decisions import appraise
 from protocol.contracts.lending.errors import LendingError
+from protocol.contracts.lending.overrides import list_exceptions
 from protocol.contracts.lending.privacy import check_concerned
 from protocol.contracts.lending.product_records import get_product
 from protocol.contracts.members import records as members
@@ -39,6 +42,7 @@ from protocol.contracts.treasury.general import GeneralClass
 from protocol.contracts.treasury.records import PAYMENTS, TREASURER, get_fund, get_line
 from protocol.contracts.treasury.spending import count_approvals_needed
 from protocol.contracts.voting.records import ID as VOTING_ID
+from protocol.errors import Code
 from protocol.types import Address
 from protocol.vm.context import Context, fail
 from protocol.vm.contract import RETIRED
@@ -86,11 +90,19 @@ def _move_cash(_ctx: Context, _receiver: Address, giver: Address, *_: Value) -> 
     return _for_another(giver, CASHIER, TREASURER)
 
 
+def _bank_cash(
+    ctx: Context, custodian: Address, teller: Address, asset: int, amount: int, _ref: bytes
+) -> Act:
+    if not ControlsRules.of(ctx).imprest_limits:
+        return _move_cash(ctx, custodian, teller)
+    return Act(DutyKind.CASH_BANKED, (teller,), amount, asset, checkers=(CASHIER,))
+
+
 def _set_cashier(_ctx: Context, cashier: Address, _asset: int, float_limit: int, *_: Value) -> Act:
     return Act(DutyKind.APPOINTMENT if float_limit else DutyKind.RESOLUTION, (cashier,))
 
 
-# --- the treasury
+# --- the treasury, while it counts its own approvals; `treasury_items.py` has the later rows
 
 
 def _approve_payment(ctx: Context, number: int) -> Act | None:
@@ -143,13 +155,16 @@ def _approve_loan(ctx: Context, number: int) -> Act:
     product = get_product(view, loan.product)
     if loan.approvals + 1 < product.approvals:
         return Act(DutyKind.ROUTINE)
-    is_officer = Officers(view).is_officer(borrower)
+    is_officer = Officers(view).is_insider(borrower)
+    is_override = ControlsRules.of(ctx).imprest_limits and bool(list_exceptions(appraise(ctx, number)[1]))
+    # `lending` asks for the whole committee. Here, three officers would include an elected one.
+    committee = max(Step.ONE, min(product.approvals, Step.TWO if is_override else Step.THREE))
     return Act(
-        DutyKind.LOAN_APPROVAL,
+        DutyKind.LOAN_OVERRIDE if is_override else DutyKind.LOAN_APPROVAL,
         (borrower,),
         loan.principal,
         product.asset,
-        least_step=Step.BOARD if is_officer else max(Step.ONE, min(product.approvals, Step.THREE)),
+        least_step=Step.BOARD if is_officer else committee,
         checkers=(product.committee,),
         signed=tuple([loans.APPROVALS.parts(key)[1] for key, _ in loans.APPROVALS.scan(view, number)]),
     )
@@ -157,7 +172,7 @@ def _approve_loan(ctx: Context, number: int) -> Act:
 
 def _decide_loan(ctx: Context, loan: int) -> None:
     """Refuse an automatic decision on the loan of any officer, as `lending` does for directors."""
-    if Officers(ctx.view).is_officer(_get_borrower(ctx, loan)):
+    if Officers(ctx.view).is_insider(_get_borrower(ctx, loan)):
         fail(LendingError.COMMITTEE, "lending.insider")
 
 
@@ -165,7 +180,7 @@ def _accept_loan(ctx: Context, borrower: Address, loan: int, *_: Value) -> None:
     """Refuse to disburse an automatic loan to somebody who has become an officer since it was decided."""
     check_concerned(ctx, loan)
     decision = loans.DECISIONS.get(ctx.view, loans.DECISIONS.key(loan))
-    if decision is not None and decision.is_automatic and Officers(ctx.view).is_officer(borrower):
+    if decision is not None and decision.is_automatic and Officers(ctx.view).is_insider(borrower):
         fail(LendingError.COMMITTEE, "lending.insider")
 
 
@@ -267,7 +282,14 @@ def _recover(ctx: Context, account: Address, *_: Value) -> Act:
 
 
 def _stop(ctx: Context, officer: Address, is_permanent: bool) -> Act:
-    duty = DutyKind.ELECTED_STOP if Officers(ctx.view).is_elected(officer) else DutyKind.STAFF_STOP
+    officers, maker = Officers(ctx.view), ctx.actor
+    is_overseer = officers.is_elected(officer) or officer in officers.list_holders(AUDITOR)
+    is_manager = (
+        maker is not None and MANAGER in officers.roles.get(maker, ()) and not officers.is_elected(maker)
+    )
+    if is_overseer and is_manager and ControlsRules.of(ctx).imprest_limits:
+        fail(Code.ROLE, "controls.stop_of_overseer", BOARD, maker)
+    duty = DutyKind.ELECTED_STOP if officers.is_elected(officer) else DutyKind.STAFF_STOP
     return Act(DutyKind.RESOLUTION if is_permanent else duty, (officer,))
 
 
@@ -300,7 +322,7 @@ def _pause(_ctx: Context, contract: int, method: int, _seconds: int) -> Act:
 TABLE: Final[dict[str, Control]] = {
     "assets.cash_in": Control(DutyKind.CASH_IN, describe_cash_in, (CASHIER,)),
     "assets.confirm_cash": Control(DutyKind.ROUTINE, _confirm_cash, (CASHIER,)),
-    "assets.settle": Control(DutyKind.ROUTINE, _move_cash, (CUSTODIAN,)),
+    "assets.settle": Control(DutyKind.ROUTINE, _bank_cash, (CUSTODIAN,)),
     "assets.draw": Control(DutyKind.ROUTINE, _move_cash, (CASHIER,)),
     "assets.attest": _alone(CUSTODIAN),
     "assets.set_cashier": Control(DutyKind.APPOINTMENT, _set_cashier, (BOARD,)),

@@ -125,16 +125,22 @@ def book(ctx: Context, entry: Inline[Entry]) -> BookingId:
 
     *Rule*: a free balance or a till is debited at its holder's request alone, who needs no office for it.
     """
+    return store_booking(ctx, entry, is_preparer=False)
+
+
+def store_booking(ctx: Context, entry: Entry, is_preparer: bool) -> int:
+    """Store a journal entry. An officer whom `controls` lets prepare entries needs no further role."""
     view, actor = ctx.view, ctx.actor
     assert actor is not None, "the capability asks for an actor"
-    _check_may_name_shortage(ctx, entry)
+    if not is_preparer:
+        _check_may_name_shortage(ctx, entry)
     debit, credit = _find_key(ctx, entry.asset, entry.debit), _find_key(ctx, entry.asset, entry.credit)
     if debit == credit or entry.debit.class_ == entry.credit.class_ == Chart.FREE_BALANCE:
         fail(TreasuryError.CLASS, "treasury.two_accounts", None, entry.credit.class_)
     names = AccountName.from_key(debit), AccountName.from_key(credit)
     cash_entries.check_sides(*names, is_debit_held=entry.debit.holder is not None)
     debtor = None if entry.debit.class_ == Chart.BANK else entry.debit.holder
-    if debtor is None and not holds_any(ctx, TREASURER, BOARD):
+    if debtor is None and not is_preparer and not holds_any(ctx, TREASURER, BOARD):
         fail(Code.ROLE, "treasury.requester", TREASURER, actor)
     if debtor not in (None, actor):
         fail(Code.POLICY_UNMET, "ledger.authority", None, debtor)
@@ -149,10 +155,11 @@ def approve_booking(ctx: Context, booking: BookingId) -> State:
     """Approve a journal entry under the payment tiers; the last approval posts it unless delayed.
 
     Rules: 1. neither who asked nor who is paid approves, and nobody twice. 2. gov's approval is enough, and
-        it alone debits reserves or surplus.
+        it alone debits reserves or surplus. 3. from version 2 of `controls` on, that contract counts the
+        approvals in place of the tiers.
     """
     view, actor = ctx.view, ctx.actor
-    row = _get_booking(view, booking)
+    row = get_booking(view, booking)
     if row.state != PaymentState.REQUESTED:
         fail(TreasuryError.STATE, "treasury.approve", PaymentState.REQUESTED, row.state)
     entry, tiers = row.entry, TIERS.get(view, TIERS.key(row.entry.asset)) or Tiers()
@@ -167,7 +174,11 @@ def approve_booking(ctx: Context, booking: BookingId) -> State:
         if len(row.approvals) < count_approvals_needed(entry.amount, tiers.first, tiers.second):
             BOOKINGS.put(view, BOOKINGS.key(booking), row)
             return row.state
-    delay = tiers.delay_seconds if entry.amount > tiers.second else 0
+    return commit_booking(ctx, booking, row, tiers.delay_seconds if entry.amount > tiers.second else 0)
+
+
+def commit_booking(ctx: Context, booking: int, row: Booking, delay: int) -> int:
+    """Post an approved journal entry, now or after a delay; returns its state."""
     row = replace(row, state=PaymentState.APPROVED, due=int(ctx.environment.time) + delay)
     if not delay:
         return _post(ctx, booking, row)
@@ -178,18 +189,23 @@ def approve_booking(ctx: Context, booking: BookingId) -> State:
 @method(ID, 23, *BY_ANYBODY, gas=40, pause_seconds_max=0, zh="终止{booking}号记账申请")
 def reject_booking(ctx: Context, booking: BookingId) -> State:
     """Reject a journal entry, or withdraw one's own request; returns the state."""
-    row = _get_booking(ctx.view, booking)
+    row = get_booking(ctx.view, booking)
     if not row.is_open:
         fail(TreasuryError.STATE, "treasury.reject", PaymentState.APPROVED, row.state)
     if ctx.actor != row.requester and not holds_any(ctx, TREASURER, BOARD):
         fail(Code.ROLE, "treasury.reject", TREASURER, ctx.actor)
+    return end_booking(ctx, booking, row)
+
+
+def end_booking(ctx: Context, booking: int, row: Booking) -> int:
+    """Reject an open journal entry."""
     return _put(ctx, booking, replace(row, state=PaymentState.REJECTED))
 
 
 @method(ID, 24, *BY_ANYBODY, System("sched:treasury"), gas=40, zh="把已批准的{booking}号记账申请入账")
 def post_booking(ctx: Context, booking: BookingId) -> State:
     """Post an approved journal entry once it is due, as the chain does; returns state. Open to all."""
-    row, now = _get_booking(ctx.view, booking), int(ctx.environment.time)
+    row, now = get_booking(ctx.view, booking), int(ctx.environment.time)
     if row.state != PaymentState.APPROVED:
         return row.state
     if now < row.due:
@@ -273,7 +289,8 @@ def _put(ctx: Context, number: int, row: Booking) -> int:
     return row.state
 
 
-def _get_booking(view: View, number: int) -> Booking:
+def get_booking(view: View, number: int) -> Booking:
+    """Return a journal entry, or fail with UNKNOWN_BOOKING."""
     return BOOKINGS.need(
         view, BOOKINGS.key(number), TreasuryError.UNKNOWN_BOOKING, "treasury.booking", number
     )

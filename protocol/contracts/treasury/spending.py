@@ -91,11 +91,18 @@ def request(
     ctx: Context, line: LineId, payee: Address, amount: Positive, document: Annotated[Hash, "the invoice"]
 ) -> PaymentId:
     """Request a payment; returns its number."""
+    return store_payment(ctx, line, payee, amount, document, is_preparer=False)
+
+
+def store_payment(
+    ctx: Context, line: int, payee: Address, amount: int, document: bytes, is_preparer: bool
+) -> int:
+    """Store a payment. An officer whom `controls` lets prepare payments needs no further role."""
     view, actor = ctx.view, ctx.actor
     row = get_line(view, line)
     assert actor is not None, "the capability asks for an actor"
     may = holds_any(ctx, row.owner) if row.owner else is_active(view, actor)
-    if not may and not holds_any(ctx, TREASURER, BOARD):
+    if not may and not is_preparer and not holds_any(ctx, TREASURER, BOARD):
         fail(Code.ROLE, "treasury.requester", row.owner or "member", actor)
     _check_payee(view, payee)
     _check_line(ctx, row, amount)
@@ -129,10 +136,11 @@ def approve(ctx: Context, payment: PaymentId) -> State:
 
     Rules: 1. neither who asked nor who is paid approves, and nobody twice. 2. one approval up to the first
         tier, by a treasurer or the line's owner; two treasurers up to the second; above it three and the
-        delay. 3. gov's approval is enough, the delay stays.
+        delay. 3. gov's approval is enough, the delay stays. 4. from version 2 of `controls` on, that
+        contract counts the approvals in place of rules 1 and 2.
     """
     view, actor = ctx.view, ctx.actor
-    row = _get_payment(view, payment)
+    row = get_payment(view, payment)
     if row.state != PaymentState.REQUESTED:
         fail(TreasuryError.STATE, "treasury.approve", PaymentState.REQUESTED, row.state)
     line = get_line(view, row.line)
@@ -152,12 +160,17 @@ def approve(ctx: Context, payment: PaymentId) -> State:
     if not is_gov and len(approvals) < needed:
         PAYMENTS.put(view, PAYMENTS.key(payment), replace(row, approvals=approvals))
         return PaymentState.REQUESTED
+    delay = tiers.delay_seconds if amount > tiers.second else 0
+    return commit_payment(ctx, payment, replace(row, approvals=approvals), line, delay)
+
+
+def commit_payment(ctx: Context, payment: int, row: Payment, line: Line, delay: int) -> int:
+    """Commit the budget for an approved payment, and pay it now or after a delay; returns its state."""
+    view, amount = ctx.view, row.amount
     _check_line(ctx, line, amount)
     LINES.put(view, LINES.key(row.line), replace(line, committed=line.committed + amount))
-    due = int(ctx.environment.time) + (tiers.delay_seconds if amount > tiers.second else 0)
-    PAYMENTS.put(
-        view, PAYMENTS.key(payment), replace(row, state=PaymentState.APPROVED, approvals=approvals, due=due)
-    )
+    due = int(ctx.environment.time) + delay
+    PAYMENTS.put(view, PAYMENTS.key(payment), replace(row, state=PaymentState.APPROVED, due=due))
     ctx.emit(Decided(payment, PaymentState.APPROVED))
     if due <= ctx.environment.time:
         return pay(ctx, payment)
@@ -170,12 +183,18 @@ def approve(ctx: Context, payment: PaymentId) -> State:
 def reject(ctx: Context, payment: PaymentId) -> State:
     """Reject a payment, or withdraw one's own request; returns the state."""
     view = ctx.view
-    row = _get_payment(view, payment)
+    row = get_payment(view, payment)
     if not row.is_open:
         fail(TreasuryError.STATE, "treasury.reject", PaymentState.APPROVED, row.state)
     is_own = ctx.actor == row.requester and not ctx.grant
     if not is_own and not holds_any(ctx, TREASURER, BOARD):
         fail(Code.ROLE, "treasury.reject", TREASURER, ctx.actor)
+    return end_payment(ctx, payment, row)
+
+
+def end_payment(ctx: Context, payment: int, row: Payment) -> int:
+    """Reject an open payment, and free its part of the budget."""
+    view = ctx.view
     if row.state == PaymentState.APPROVED:
         line = get_line(view, row.line)
         LINES.put(view, LINES.key(row.line), replace(line, committed=line.committed - row.amount))
@@ -188,7 +207,7 @@ def reject(ctx: Context, payment: PaymentId) -> State:
 def pay(ctx: Context, payment: PaymentId) -> State:
     """Execute an approved payment that is due; returns the state. Open to all."""
     view, now = ctx.view, int(ctx.environment.time)
-    row = _get_payment(view, payment)
+    row = get_payment(view, payment)
     if row.state != PaymentState.APPROVED:
         fail(TreasuryError.STATE, "treasury.pay", PaymentState.APPROVED, row.state)
     if now < row.due:
@@ -202,7 +221,7 @@ def pay(ctx: Context, payment: PaymentId) -> State:
 @method(ID, 16, System("sched:treasury"), gas=40, zh="付出到期的{payment}号付款")
 def pay_due(ctx: Context, payment: PaymentId) -> State:
     """Execute a payment that is due, run by the chain; returns the state."""
-    state = _get_payment(ctx.view, payment).state
+    state = get_payment(ctx.view, payment).state
     return pay(ctx, payment) if state == PaymentState.APPROVED else state
 
 
@@ -244,7 +263,8 @@ def _book_cost(
     FUNDS.put(view, FUNDS.key(line.fund), replace(fund, allotted=fund.allotted - amount))
 
 
-def _get_payment(view: View, number: int) -> Payment:
+def get_payment(view: View, number: int) -> Payment:
+    """Return a payment, or fail with UNKNOWN_PAYMENT."""
     return PAYMENTS.need(
         view, PAYMENTS.key(number), TreasuryError.UNKNOWN_PAYMENT, "treasury.payment", number
     )

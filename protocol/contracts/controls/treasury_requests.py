@@ -1,0 +1,71 @@
+"""Signing and ending the one request of a payment or a journal entry."""
+
+from protocol.contracts.acts import Act
+from protocol.contracts.controls import requests
+from protocol.contracts.controls.errors import ControlsError
+from protocol.contracts.controls.events import Rejected
+from protocol.contracts.controls.officers import Officers
+from protocol.contracts.controls.records import ID
+from protocol.contracts.controls.roles import SECOND_OFFICERS
+from protocol.contracts.controls.treasury_items import TreasuryItem, describe_item
+from protocol.contracts.restrictions import is_stopped
+from protocol.contracts.treasury.errors import TreasuryError
+from protocol.contracts.treasury.records import TREASURER, PaymentState
+from protocol.errors import Code
+from protocol.types import Address
+from protocol.vm.context import Context, fail
+
+
+def may_sign(officers: Officers, act: Act, signer: Address) -> bool:
+    """Return whether an officer may file the request of an item."""
+    roles = (*SECOND_OFFICERS, *act.checkers)
+    is_signer = signer in (*(act.makers or ()), *officers.list_checkers(roles)) or officers.is_founding(
+        signer
+    )
+    return (is_signer and signer not in act.parties) or officers.is_waived(signer, roles)
+
+
+def sign_item(ctx: Context, item: TreasuryItem) -> int:
+    """File or approve an item's request for every officer who signs the transaction.
+
+    Returns the number of the request, or 0 if the item needs no more approvals.
+    """
+    view, actor, officers, queue = ctx.view, ctx.actor, Officers(ctx.view), ctx.enter(ID)
+    row, found = item.read(view), item.find_request(view)
+    act = describe_item(view, officers, row)
+    if found is not None and found[1].expires <= ctx.environment.time:
+        requests.execute(queue, found[0])  # It has expired, and its job has not deleted it yet.
+        found = None
+    needs = [] if found is None else requests.list_needs(view, found[0])
+
+    def counts(signer: Address) -> bool:
+        is_asked = any(requests.could_count(officers, need, signer) for need in needs)
+        return (is_asked or may_sign(officers, act, signer)) and signer not in ctx.environment.at_counter
+
+    if actor is None or not counts(actor):
+        if actor in act.parties and officers.may_prepare(actor):
+            fail(TreasuryError.SECOND_PERSON, "treasury.second_person", None, actor)
+        fail(Code.ROLE, "treasury.approver", TREASURER, actor)
+    if is_stopped(view, actor):
+        fail(ControlsError.STOPPED, "controls.stopped", None, actor)
+    if row.state != PaymentState.REQUESTED:
+        return 0
+    others = [
+        one for one in ctx.environment.actors if one != actor and counts(one) and not is_stopped(view, one)
+    ]
+    if found is None:
+        return requests.file(queue, item.encode_approval(ctx), actor, actor, tuple(others))
+    number, request = found
+    new = [one for one in (actor, *others) if one not in (request.maker, *request.approvals, *act.signed)]
+    if not new and not others:  # With others, an earlier call of this transaction may have signed for all.
+        fail(TreasuryError.SECOND_PERSON, "treasury.second_person", None, actor)
+    requests.check_could_run(requests.add_approvals(queue, number, request, new))
+    return number
+
+
+def end_item(ctx: Context, item: TreasuryItem) -> None:
+    """Reject an item together with its request."""
+    if found := item.find_request(ctx.view):
+        requests.delete(ctx.enter(ID), *found)
+        ctx.emit(Rejected(found[0], ctx.actor or ctx.contract.address))
+    item.reject(ctx)

@@ -1,0 +1,52 @@
+"""The rules in which the versions of `controls` differ.
+
+They stand below all contracts, because any method may declare its own row of the control table. On a chain
+without `controls`, all of them are false.
+"""
+
+from protocol.contracts.rule_sets import RuleSet, since
+
+
+class ControlsRules(RuleSet, contract=52):
+    """The rules of one version of `controls`. In the newest version, all are true."""
+
+    # --- who signs what
+
+    imprest_limits = since(
+        2,
+        "Each limit on officers is one sum for the whole co-op. It begins again only when three officers, "
+        "one of them elected, have reviewed it.",
+        "Five amounts set these limits. The board can lower them, and a budget vote can raise them.",
+        "Two officers record what the bank has paid, whatever the amount. Only the board's decisions wait.",
+        "The manager and the treasurers can be the second officer in any duty, and the manager can suspend "
+        "staff. The manager has no vote on the board.",
+        "A manager may not be a teller, custodian or bookkeeper, and a registrar may not serve at the "
+        "counter.",
+    )
+    one_queue = since(
+        2,
+        "Payments and journal entries are approved like any other request. The officer who asks for one "
+        "gives its first signature, and directors can sign too.",
+    )
+    declining = since(
+        2, "An officer who could approve a request can decline it with a reason.", method="decline"
+    )
+    staff_memberships = since(
+        2,
+        "The staff account and the member's account of one employee count as one person.",
+        method="link_membership",
+    )
+
+    # --- money at the bank
+
+    # --- members' records, deposits and freezes
+
+    # --- counter transactions
+
+    # --- officers' keys
+
+    # --- two operators
+
+    TRANSITIONS = (
+        (2, "Pending requests keep their signatures. Tellers keep their limits, and all sums begin at zero."),
+    )

@@ -15,13 +15,16 @@ from node.backoffice.founding.plan_writer import format_founding
 from node.backoffice.founding.programs import People, call
 from node.backoffice.founding.sections import FORM
 from node.backoffice.terms.templates import list_usual
+from node.common.i18n.rule_changes import make_upgrade
 from node.common.toml_file import TomlFile
 from protocol import codec, crypto
+from protocol.builtins import NEWEST, REGISTRY
 from protocol.contracts.controls.errors import ControlsError
+from protocol.contracts.controls_rules import ControlsRules
 from protocol.contracts.policies import compute_address
 from protocol.money import compute_day
 from protocol.transition import apply_genesis, next_due_time, rules_of
-from protocol.vm.program import NO_ACTOR
+from protocol.vm.program import NO_ACTOR, acted_by
 from protocol.vm.view import MemoryState
 from tests.protocol.ledger_world import World, person
 
@@ -187,6 +190,24 @@ class Founded(World):
                 approvals += 1
         return approvals, (self.time - filed) // DAY
 
+    def review(self):
+        """Have the directors hold the review that restarts the sums, if the co-op's rules have one."""
+        if ControlsRules.of(self.running).imprest_limits:
+            self.checked(self.directors[0], c("controls.review", self.height, DOC))
+
+    def adopt_newest(self):
+        """Have the board adopt the newest version of every contract, and let these take effect."""
+        running = {one.id: one.version for one in self.running.contracts}
+        newer = [REGISTRY.find(*pin) for pin in NEWEST if pin[1] > running.get(pin[0], 0)]
+        self.checked(self.directors[0], *[acted_by(0, make_upgrade(one)) for one in newer])
+        node = person("node")
+        for one in newer:
+            self.do(
+                node, c("registry.installed", node, node.key, one.id, one.version, one.compute_fingerprint())
+            )
+        self.run()
+        assert all(self.running.by_id[one.id].version == one.version for one in newer)
+
     def _find(self, address):
         staff = [person(name) for name in ("till", "till2", "bank", "reg")]
         return next(one for one in (*self.members, *staff) if one.address == address)
@@ -280,6 +301,7 @@ def _staff(kind, form, size):
         c("treasury.allot", 1, "office", 250 * coop.share, 2026, True, "", False),
     )
     coop.wait(31 * DAY)  # so that no sum of the founding weeks still counts
+    coop.review()
     return coop
 
 

@@ -30,7 +30,7 @@ from protocol.vm.values import AssetId
     gas=200,
     pause_seconds_max=0,
     voted_like=set_tiers,
-    zh="设定限额：小额{petty}，柜台{counter}，付款{payment}，尾箱{till}，复核{review}",
+    zh="设定限额：小额{petty}，柜台{counter}，付款{payment}，现金箱{till}，复核{review}",
 )
 def set_amounts(ctx: Context, asset: AssetId, amounts: Inline[Amounts]) -> bool:
     """Set the five limits on officers. The board can lower them, and a budget vote can raise them.

@@ -8,7 +8,7 @@ from typing import Annotated
 
 from protocol import codec, crypto
 from protocol.contracts import auth
-from protocol.contracts.acts import Limits
+from protocol.contracts.acts import DutyKind, Limits
 from protocol.contracts.controls.amounts import get_tiers, list_tills, multiply
 from protocol.contracts.controls.duties import DUTIES, get_duties
 from protocol.contracts.controls.errors import ControlsError
@@ -55,7 +55,8 @@ def reset_limits(ctx: Context, duty: DutyNumber, asset: DutyAsset) -> bool:
 
 def _check_duty(ctx: Context, number: int, asset: int) -> None:
     duty = DUTIES.get(number) or get_duties(ControlsRules.of(ctx)).get(number)
-    if duty is None or not duty.is_adjustable:
+    is_fixed = number == DutyKind.CONTACT_CHANGE and ControlsRules.of(ctx).imprest_limits
+    if duty is None or not duty.is_adjustable or is_fixed:
         fail(ControlsError.TERMS, "controls.duty", None, number)
     if duty.is_money != bool(asset):
         fail(ControlsError.TERMS, "controls.duty_asset", duty.name, asset)

@@ -111,7 +111,7 @@ class Marked(EventRecord):
     account: Address
 
 
-@event(ID, 12, zh="限额已改为：小额{petty}，柜台{counter}，付款{payment}，尾箱{till}，复核{review}")
+@event(ID, 12, zh="限额已改为：小额{petty}，柜台{counter}，付款{payment}，现金箱{till}，复核{review}")
 class AmountsSet(EventRecord):
     """The five limits on officers have changed."""
 

@@ -250,7 +250,7 @@ def could_count(officers: Officers, need: Need, signer: Address) -> bool:
     roles = need.checkers
     if officers.rules.imprest_limits:  # The need may be older than these rules.
         elected = (SUPERVISORS,) if need.step == Step.THREE and duty.needs_elected else ()
-        roles = () if need.step == Step.BOARD else (*roles, *duty.checkers, *elected)
+        roles = (*roles, *duty.checkers, *elected)
     helpers = (*officers.list_checkers(roles), *officers.list_voters(need.parties))
     return signer in helpers or officers.is_founding(signer)
 

@@ -4,8 +4,9 @@ from protocol.contracts.acts import Act
 from protocol.contracts.controls import requests
 from protocol.contracts.controls.errors import ControlsError
 from protocol.contracts.controls.events import Rejected
+from protocol.contracts.controls.gate import Attempt, judge
 from protocol.contracts.controls.officers import Officers
-from protocol.contracts.controls.records import ID
+from protocol.contracts.controls.records import ID, Need
 from protocol.contracts.controls.roles import SECOND_OFFICERS
 from protocol.contracts.controls.treasury_items import TreasuryItem, describe_item
 from protocol.contracts.restrictions import is_stopped
@@ -36,7 +37,7 @@ def sign_item(ctx: Context, item: TreasuryItem) -> int:
     if found is not None and found[1].expires <= ctx.environment.time:
         requests.execute(queue, found[0])  # It has expired, and its job has not deleted it yet.
         found = None
-    needs = [] if found is None else requests.list_needs(view, found[0])
+    needs = _list_needs(queue, act) if row.state == PaymentState.REQUESTED else []
 
     def counts(signer: Address) -> bool:
         is_asked = any(requests.could_count(officers, need, signer) for need in needs)
@@ -61,6 +62,16 @@ def sign_item(ctx: Context, item: TreasuryItem) -> int:
         fail(TreasuryError.SECOND_PERSON, "treasury.second_person", None, actor)
     requests.check_could_run(requests.add_approvals(queue, number, request, new))
     return number
+
+
+def _list_needs(ctx: Context, act: Act) -> list[Need]:
+    """Ask the gate what an item needs today, since the sums may have moved after its last attempt."""
+    view, nobody = ctx.view, ctx.contract.address
+    trial, mark = ctx.environment.enter(ctx.environment.program_id, ()), view.mark()
+    trial.attempt = attempt = Attempt((), 0, is_for_board=False)
+    judge(Context(view, ctx.registry, trial, ctx.contract, None), nobody, act)
+    view.rewind(mark)
+    return attempt.needs
 
 
 def end_item(ctx: Context, item: TreasuryItem) -> None:

@@ -108,6 +108,7 @@ def list_examples(coop, made, who):
         "auth.open": (person("new"),),
         "charges.waive": (*made.owed, 1),
         "controls.reject": (made.request,),
+        "controls.review": (coop.height, DOC),
         "controls.stop": (teller, False),
         "directory.add_record": (puppet, DOC, DOC),
         "directory.detach": (DOC,),

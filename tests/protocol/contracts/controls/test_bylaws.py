@@ -5,6 +5,7 @@ import pytest
 from protocol.contracts.acts import ANY, DutyKind
 from protocol.contracts.controls.errors import ControlsError
 from protocol.contracts.controls.roles import list_incompatible
+from protocol.contracts.controls_rules import ControlsRules
 from protocol.errors import Code
 from tests.bench.gas_cases import gov, keep_gas_case, prepare, run_case
 from tests.protocol.calls import controls
@@ -45,7 +46,8 @@ def test_g12_neither_a_vote_nor_the_board_exceeds_the_cash_ceiling(coop):
 def test_a_bylaw_raises_the_cash_ceiling(sacco):
     keep_gas_case(sacco, gov(controls.set_cash_ceiling(1, 1, 1)))
     sacco.pass_bylaw(c("controls.set_cash_ceiling", 1, 9_000 * sacco.share, 9_000 * sacco.share))
-    assert sacco.resolve(make_teller(sacco, sacco.members[20], 9_000, 9_000))[1] == ControlsError.WAIT
+    sacco.decide("ordinary", make_teller(sacco, sacco.members[20], 9_000, 9_000))
+    assert holds_a_till(sacco, sacco.members[20])
 
 
 def test_g18_the_board_does_not_appoint_to_incompatible_roles(sacco):
@@ -76,8 +78,10 @@ def test_g18_a_bylaw_accepts_a_pair_which_is_then_reported(sacco):
 
 
 def test_the_incompatible_pairs():
-    assert list_incompatible(["registrar", "desk", "cashier", "board", "treasurer"]) == []
-    assert list_incompatible(["treasurer", "bookkeeper", "auditor"]) == [
+    roles = ["registrar", "desk", "cashier", "board", "treasurer"]
+    assert list_incompatible(roles, ControlsRules.at(1)) == []
+    assert list_incompatible(roles, ControlsRules.at(2)) == [("desk", "registrar")]
+    assert list_incompatible(["treasurer", "bookkeeper", "auditor"], ControlsRules.at(2)) == [
         ("auditor", "bookkeeper"),
         ("auditor", "treasurer"),
         ("bookkeeper", "treasurer"),

@@ -135,7 +135,9 @@ def test_the_board_marks_an_account_that_was_recovered_earlier(sacco):
     assert sacco.ask("controls", "mark", member.address) is not None
 
 
-def test_g12_a_registrar_admits_a_few_until_somebody_countersigns(coop):
+def test_g12_a_registrar_admits_a_few_until_somebody_countersigns(older_coop):
+    coop = older_coop
+
     def attest(name):
         applicant = person(name)
         number = coop.do(coop.registrar, c("members.apply", 1, applicant, DOC, None))

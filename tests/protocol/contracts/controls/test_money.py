@@ -36,7 +36,8 @@ def test_without_controls_pieces_pass_and_a_teller_serves_himself():
     coop.do(coop.loan_officers[0], c("lending.reverse", loan, event))
 
 
-def test_g2_treasurers_book_a_bounded_amount_to_a_member(coop):
+def test_g2_treasurers_book_a_bounded_amount_to_a_member(older_coop):
+    coop = older_coop
     director, (*first, last) = coop.directors[0], coop.treasurers
     before = coop.free(director)
     for shares, code in ((1_000_000, FOR_MEMBERS), (500, SIGNATURES), (50, 0)):
@@ -61,11 +62,12 @@ def test_writing_off_a_claim_takes_the_board(sacco):
     write_off = c(
         "treasury.approve_booking", sacco.do(first, c("treasury.book", 1, expense, claim, 1, DOC, 0))
     )
-    assert sacco.file(second, sacco.directors[:2], write_off)[1] == SIGNATURES
-    assert sacco.file(second, sacco.directors[:3], write_off)[1] == 0
+    number, code = sacco.file(second, sacco.directors[:2], write_off)
+    assert code == SIGNATURES and sacco.approve(sacco.directors[2], number).results == (0,)
 
 
-def test_g13_pieces_need_what_their_sum_needs(coop):
+def test_g13_pieces_need_what_their_sum_needs(older_coop):
+    coop = older_coop
     member, (first, second, third) = coop.members[20], coop.treasurers
     before = coop.free(member)
     coop.do(member, *[c("treasury.request", 1, member, 2 * coop.share, DOC)] * 50)
@@ -87,12 +89,14 @@ def test_g13_pieces_need_what_their_sum_needs(coop):
     coop.do(first, c("treasury.approve", 8))
 
 
-def test_g13_many_payees_do_not_lift_the_limit_of_one_treasurer(coop):
+def test_g13_many_payees_do_not_lift_the_limit_of_one_treasurer(older_coop):
+    coop = older_coop
     asked = [coop.do(one, c("treasury.request", 1, one, 2 * coop.share, DOC)) for one in coop.members[15:]]
     assert [coop.send(coop.treasurers[0], c("treasury.approve", n)).code for n in asked].count(0) == 5
 
 
-def test_g13_a_large_payment_goes_as_before(coop):
+def test_g13_a_large_payment_goes_as_before(older_coop):
+    coop = older_coop
     member, before = coop.members[20], coop.free(coop.members[20])
     number = coop.do(member, c("treasury.request", 1, member, 200 * coop.share, DOC))
     for treasurer in coop.treasurers:
@@ -101,7 +105,8 @@ def test_g13_a_large_payment_goes_as_before(coop):
     assert coop.free(member) == before + 200
 
 
-def test_the_approval_of_a_dismissed_treasurer_no_longer_counts(sacco):
+def test_the_approval_of_a_dismissed_treasurer_no_longer_counts():
+    sacco = staffed(form=2)
     member, (first, second, third) = sacco.members[20], sacco.treasurers
     number = sacco.do(member, c("treasury.request", 1, member, 10 * sacco.share, DOC))
     sacco.do(first, c("treasury.approve", number))
@@ -187,7 +192,8 @@ def test_g15_a_recent_reversal_takes_two_and_an_older_one_the_board(coop):
     assert coop.file(officer, coop.directors[:3], c("lending.reverse", loan, older))[1] == 0
 
 
-def test_g16_waivers_add_up(sacco):
+def test_g16_waivers_add_up():
+    sacco = staffed(form=2)
     borrower, (officer, colleague) = sacco.members[20], sacco.loan_officers
     (default,) = [duty for duty in sacco.ask("controls", "duties", 1) if duty.duty == DutyKind.WAIVER]
     assert (default.one, default.two, default.board) == (sacco.share, 10 * sacco.share, ANY)
@@ -294,6 +300,6 @@ def make_pieces(coop, duty, count, shares):
 @given(count=st.integers(2, 5), data=st.data())
 def test_pieces_need_at_least_what_their_sum_needs(duty, most, count, data):
     shares = data.draw(st.integers(1, 12) | st.integers(1, most))
-    whole, pieces = staffed(), staffed()
+    whole, pieces = staffed(form=2), staffed(form=2)
     needed = count_people_needed(whole, *make_pieces(whole, duty, 1, count * shares))
     assert count_people_needed(pieces, *make_pieces(pieces, duty, count, shares)) >= needed

@@ -1,4 +1,4 @@
-"""The default limits leave honest work alone: a month of a large SACCO, and a year of a village group."""
+"""Version 1 leaves honest work alone: a month of a large SACCO, and a year of a village group."""
 
 from collections import Counter
 from random import Random
@@ -27,7 +27,7 @@ def pay_bill(coop, requester, payee, shares, treasurers, line=1):
 @pytest.mark.slow
 def test_a_month_of_a_sacco_of_2000_members():
     """Each of 22 working days has 70 deposits, two bankings, two new members, three loans and three bills."""
-    coop, draw, added = staffed(size=2_000), Random(1), Counter()
+    coop, draw, added = staffed(form=2, size=2_000), Random(1), Counter()
     members, tellers, clerk = coop.members[15:], (coop.till, person("till2")), coop.members[15]
     borrowers, suppliers = iter(members[100:]), iter(members[1:100])
     coop.resolve(c("treasury.change_line", 1, 2_000 * coop.share, False))
@@ -63,7 +63,7 @@ def test_a_month_of_a_sacco_of_2000_members():
 
 
 def test_a_village_of_twelve_without_staff_runs_a_year():
-    coop = Founded("village", 12, 3, {"cashier": ["d0"], "custodian": ["d1"], "registrar": ["d2"]})
+    coop = Founded("village", 12, 3, {"cashier": ["d0"], "custodian": ["d1"], "registrar": ["d2"]}, form=2)
     teller, custodian, secretary = directors = coop.directors
     coop.elect("board", directors)
     for at, director in enumerate(directors):  # the other two appoint each

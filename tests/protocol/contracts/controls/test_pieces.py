@@ -8,7 +8,7 @@ from hypothesis import strategies as st
 
 from protocol.contracts.acts import ANY, Act, DutyKind, Limits, Step
 from protocol.contracts.controls.contract import CONTRACT
-from protocol.contracts.controls.duties import DUTIES
+from protocol.contracts.controls.duties import DUTIES, IMPREST_DUTIES
 from protocol.contracts.controls.gate import Attempt, judge
 from protocol.contracts.controls.officers import Officers
 from protocol.vm.context import Context, Environment
@@ -21,12 +21,12 @@ LIMIT = st.integers(0, 30) | st.just(ANY)
 get_coop = cache(staffed)
 
 
-def list_steps(duty, limits, amounts):
+def list_steps(duty, limits, amounts, form=2):
     """List the steps at which calls for one member pass, when every officer is willing to sign.
 
     Daily work, which passes without a look at the officers, is not listed.
     """
-    coop = get_coop()
+    coop = get_coop(form=form)
     view, member, maker = View(coop.state), coop.members[20].address, coop.directors[0].address
     environment = Environment(coop.time, coop.today, coop.height + 1, 0, bytes(32), (maker,))
     environment.attempt = attempt = Attempt(tuple(Officers(view).list_persons()), 0, is_for_board=False)
@@ -54,6 +54,15 @@ def test_pieces_need_at_least_what_their_sum_needs(duty, steps, count, amount):
         assert alone * amount <= limits.one
         count -= alone
     assert highest >= find_highest_step(duty, limits, [count * amount])
+
+
+@pytest.mark.parametrize("duty", [number for number, duty in IMPREST_DUTIES.items() if duty.is_imprest])
+@given(
+    steps=st.tuples(LIMIT, LIMIT, LIMIT, LIMIT), amounts=st.lists(st.integers(1, 10), min_size=2, max_size=6)
+)
+def test_unequal_pieces_of_an_imprest_need_at_least_what_their_sum_needs(duty, steps, amounts):
+    pieces, whole = [list_steps(duty, Limits(*steps, 0), one, form=3) for one in (amounts, [sum(amounts)])]
+    assert max([Step.ONE, *pieces]) >= max([Step.ONE, *whole])
 
 
 def test_one_officer_keeps_their_own_limit_after_the_board_has_used_up_its_limit():

@@ -6,7 +6,7 @@ from random import Random
 from protocol.contracts import sched
 from protocol.contracts.controls.contract import CONTRACT
 from protocol.contracts.controls.events import Executed, Expired, Rejected
-from protocol.contracts.controls.records import NEEDS, PROGRAMS, REQUESTS
+from protocol.contracts.controls.records import ITEM_REQUESTS, NEEDS, PROGRAMS, REQUESTS, VOTES_AGAINST
 from protocol.contracts.restrictions import STOPS
 from protocol.vm.view import View
 from tests.protocol.contracts.controls.examples import prepare_examples
@@ -21,6 +21,8 @@ def check_queue(coop):
     requests = {REQUESTS.parts(key)[0]: row for key, row in REQUESTS.scan(view)}
     for table in (NEEDS, PROGRAMS):
         assert {table.parts(key)[0] for key, _ in table.scan(view)} == set(requests)
+    for table in (ITEM_REQUESTS, VOTES_AGAINST):
+        assert {table.parts(key)[0] for key, _ in table.scan(view)} <= set(requests)
     jobs = {
         sched.JOBS.parts(key)[0]: job for key, job in sched.JOBS.scan(view) if job.contract == CONTRACT.id
     }

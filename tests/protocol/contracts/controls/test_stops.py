@@ -2,6 +2,7 @@
 
 from protocol.contracts.controls.errors import ControlsError
 from protocol.contracts.controls.stops import STOP_SECONDS
+from protocol.contracts.treasury.records import PaymentState
 from protocol.errors import Code
 from tests.bench.gas_cases import by, gov, keep_gas_case
 from tests.protocol.calls import controls
@@ -53,7 +54,7 @@ def test_a_stopped_officer_signs_for_no_role_but_remains_a_member(sacco):
     assert sacco.send(treasurer, c("treasury.approve", 1)).code == STOPPED
     assert sacco.send(treasurer, c("treasury.reject", 1)).code == Code.ROLE
     sacco.do(colleague, c("treasury.approve", 1))
-    assert sacco.send(colleague, c("treasury.approve", 2), beside=[treasurer]).code == SIGNATURES
+    assert sacco.do(colleague, c("treasury.approve", 2), beside=[treasurer]) == PaymentState.REQUESTED
     sacco.do(treasurer, c("assets.transfer", treasurer, member, 1, 1, None))
     sacco.do(treasurer, c("members.revoke_role", treasurer, "treasurer"))
 

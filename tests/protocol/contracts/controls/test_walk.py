@@ -16,7 +16,7 @@ from protocol.contracts.acts import DutyKind
 from protocol.contracts.assets.custody import _get_custodian
 from protocol.contracts.assets.records import get_cashier
 from protocol.contracts.controls.errors import ControlsError
-from protocol.contracts.controls.guard import find_control, guard
+from protocol.contracts.controls.guard import find_control
 from protocol.contracts.controls.table import TABLE, UNGATED
 from protocol.contracts.lending.privacy import is_outsider
 from protocol.contracts.members.privacy import check_concerned
@@ -63,13 +63,22 @@ ALONE = {
         "controls.stop",
         "recovery.attest",
         "recovery.confirm",
+        "treasury.approve",
+        "treasury.approve_booking",
         "treasury.book",
         "treasury.reject",
         "treasury.reject_booking",
         "shares.decline_transfer",
         "treasury.stop_stream",
     },
-    "supervisors": {"audit.engage", "audit.end", "controls.reject", "controls.stop"},
+    "supervisors": {
+        "audit.engage",
+        "audit.end",
+        "controls.reject",
+        "controls.stop",
+        "treasury.reject",
+        "treasury.reject_booking",
+    },
     "credit": {"lending.approve", "lending.give_reason", "lending.reject"},
     "loan_officer": {"charges.waive", "lending.waive"},
     "valuer": set(),
@@ -178,7 +187,7 @@ def test_every_method_that_checks_a_role_has_a_row_or_a_default():
 
 def run_without_its_body(coop, contract, method, maker, *beside):
     """Return the code of the gate for a call that the method itself would accept; 0: it passes."""
-    guarded = guard(contract, replace(method, run=lambda *_: None))
+    guarded = EVERYTHING.by_name["controls"].guard(contract, replace(method, run=lambda *_: None))
     actors = tuple(one.address for one in (maker, *beside))
     environment = Environment(coop.time, coop.today, coop.height + 1, 0, DOC, actors)
     context = Context(View(coop.state), coop.running, environment, contract, maker.address)

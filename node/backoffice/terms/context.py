@@ -8,6 +8,7 @@ from node.backoffice.terms.templates import number_votes
 from node.common.i18n.message import _
 from protocol.builtins import LATEST, REGISTRY
 from protocol.codec import Value
+from protocol.contracts.controls_rules import ControlsRules
 from protocol.types import Address
 from protocol.vm.contract import Registry, Versions
 
@@ -91,6 +92,11 @@ class Coop:
         version = dict(self.versions).get(number)
         running = REGISTRY.by_id.get(number) if version is None else REGISTRY.find(number, version)
         return running is not None and any(one.name == wanted for one in running.methods)
+
+    @property
+    def has_imprest(self) -> bool:
+        """Return whether five amounts set the limits on its officers."""
+        return ControlsRules.among(self.versions).imprest_limits
 
     @property
     def currency(self) -> Currency:

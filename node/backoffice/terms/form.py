@@ -12,7 +12,13 @@ from typing import Any, Final, NamedTuple
 
 from node.backoffice.terms.context import Coop
 from node.backoffice.terms.notation import Notation, Unreadable, Values
-from node.backoffice.terms.templates import find_savings_terms, find_template, list_templates, list_usual
+from node.backoffice.terms.templates import (
+    find_imprest_terms,
+    find_savings_terms,
+    find_template,
+    list_templates,
+    list_usual,
+)
 from node.common.i18n.message import Message, _, join_messages
 from node.common.i18n.shared_messages import ONE_OF
 from node.common.i18n.translation import as_message
@@ -268,8 +274,10 @@ def choose_like(form: Form, table: Mapping[str, Any], coop: Coop) -> str:
 def find_like(form: Form, name: str, coop: Coop) -> dict[str, Any] | None:
     """Return the values of a template, or of what the co-op has under that name."""
     if name in list_templates(form.name):
-        return find_template(form.name, name, coop.has_controls) | find_savings_terms(
-            form.name, name, coop.savings
+        return (
+            find_template(form.name, name, coop.has_controls)
+            | (find_imprest_terms(form.name, name) if coop.has_imprest else {})
+            | find_savings_terms(form.name, name, coop.savings)
         )
     existing = coop.find_existing(form.name, name)
     return None if existing is None else write_terms(form, existing.arguments, coop)

@@ -48,6 +48,11 @@ def find_template(form: str, name: str, has_controls: bool = False) -> dict[str,
     return found if parent is None else {**find_template(form, parent, has_controls), **found}
 
 
+def find_imprest_terms(form: str, name: str) -> dict[str, Any]:
+    """Return the values of a template that differ under imprest limits."""
+    return dict(_load()["with_imprest"].get(form, {}).get(name, {}))
+
+
 def find_savings_terms(form: str, name: str, savings: Container[str]) -> dict[str, Any]:
     """Return the values of a template that name savings products, if a co-op has all of those."""
     found: dict[str, Any] = _load()["with_savings"].get(form, {}).get(name, {})

@@ -7,6 +7,7 @@ from pathlib import Path
 
 import pytest
 
+from node.backoffice.founding.sections import FORM
 from node.client.profile import Connection, Profile
 from node.client.rpc import RpcClient
 from node.client.signers import sign_proof
@@ -69,7 +70,7 @@ class StoredCoop(Founded):
         return other
 
 
-def found(path: Path, *, is_staffed: bool, form: int = 2) -> StoredCoop:
+def found(path: Path, *, is_staffed: bool, form: int = FORM) -> StoredCoop:
     """Found a SACCO of 12 members, of whom d0 to d4 are the founders; its staff are till, till2, bank and
     reg.
 

@@ -5,7 +5,7 @@ from functools import reduce
 from typing import Final, NamedTuple, TypeAlias
 
 from node.backoffice.annual_report.figures import Figures, Sharing, Year
-from node.backoffice.controls import power_texts
+from node.backoffice.controls import loss_texts, power_texts
 from node.backoffice.controls.powers import Powers
 from node.backoffice.disclosure import FEWER
 from node.backoffice.risk.indicators import Ratio
@@ -486,7 +486,12 @@ class _Report:
             rows.append(Row(name + _STATED, (), note))
         for control, remedy in map(power_texts.describe_waiver, powers.waivers):
             rows.append(Row(control + _STATED, (), remedy, "warning"))
-        return [Section(power_texts.TITLE, (), rows, power_texts.UNSEEN)]
+        found = [Section(power_texts.TITLE, (), rows, power_texts.UNSEEN)]
+        if powers.losses:
+            losses = [loss_texts.describe_loss(loss, self._write) for loss in powers.losses]
+            rows = [Row(who + _STATED, (), loss) for who, loss in losses]
+            found.append(Section(loss_texts.TITLE, (), rows, loss_texts.NOTE))
+        return found
 
     def _describe_finding(self, number: int, finding: Finding) -> Row:
         is_overdue = finding.is_overdue(self._figures.time)

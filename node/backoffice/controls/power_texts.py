@@ -7,7 +7,11 @@ change to it needs a new format of the report.
 from collections.abc import Callable
 from typing import Final, NamedTuple
 
-from node.backoffice.controls.powers import ACT_BY_LETTER, ADMIT_VERIFIED, Office, Power, Waiver
+from msgspec import UNSET
+
+from node.backoffice.controls.loss_texts import describe_stakes
+from node.backoffice.controls.powers import ADMIT_VERIFIED, Office, Power, Waiver
+from node.backoffice.controls.risks import ACT_BY_LETTER
 from node.client.describe.labels import say_role
 from node.common.i18n.message import Message, _, join_messages
 from protocol.contracts.acts import ANY
@@ -41,7 +45,10 @@ _SCORE: Final = _("attest facts for credit scores and answer disputes")
 
 
 class Wording(NamedTuple):
-    """What a method lets one officer do, and what can be lost by it. Both may use `limit` and `days`."""
+    """What a method lets one officer do, and its loss in annual reports of the first format.
+
+    Both may use `limit` and `days`. Today's losses are declared in `risks.py`.
+    """
 
     deed: Message
     loss: Message | None = None
@@ -199,10 +206,11 @@ def describe_office(office: Office, format_amount: Callable[[int], str]) -> Powe
     losses = dict.fromkeys([one.loss for one in worded if one.loss])
     separator = _("; ", "between the powers of an office")
     name = _("{role} ({n})", "role and holders", role=say_role(office.role), n=office.holders)
+    loss = join_messages(losses, separator) if losses else _("none", "loss")
     return PowerRow(
         name,
         join_messages(deeds, separator) if deeds else _("nothing", "powers of an office"),
-        join_messages(losses, separator) if losses else _("none", "loss"),
+        loss if office.stakes is UNSET else describe_stakes(office.stakes, format_amount),
     )
 
 
@@ -214,6 +222,8 @@ def describe_waiver(waiver: Waiver) -> WaivedControl:
 
 def _describe(power: Power, format_amount: Callable[[int], str]) -> Wording:
     wording = WORDINGS.get(power.method, _UNKNOWN)
+    if power.is_imprest and wording.deed == _ADMIT:
+        wording = wording._replace(deed=_("admit {limit} members between two reviews"))
     limit = format_amount(power.limit) if wording.is_money else f"{power.limit:,}"
     if power.limit == ANY:
         limit = _("any amount") if wording.is_money else _("any number of")

@@ -8,28 +8,27 @@ from collections import Counter
 from collections.abc import Iterator
 from typing import Annotated, Final, Literal, TypeAlias
 
-from msgspec import Meta, Struct
+from msgspec import UNSET, Meta, Struct, UnsetType
 
+from node.backoffice.controls.losses import Exposure, Loss, Stake
+from node.backoffice.controls.officer_methods import find_sole_lenders, list_officers_methods
+from node.backoffice.controls.risks import ACT_BY_LETTER
 from node.wallet.activation import DESK, list_letter_keys
 from protocol.builtins import REGISTRY
 from protocol.contracts import auth
 from protocol.contracts.acts import ANY, DutyKind, Step
 from protocol.contracts.controls.amounts import list_tills, multiply
-from protocol.contracts.controls.duties import DUTIES, get_limits
-from protocol.contracts.controls.guard import find_control, list_roles
+from protocol.contracts.controls.duties import get_duty, get_limits
 from protocol.contracts.controls.officers import Officers
 from protocol.contracts.controls.records import ACCEPTED_PAIRS, ID
 from protocol.contracts.controls.roles import CASHIER, CUSTODIAN, SUPERVISORS, list_incompatible
-from protocol.contracts.controls.table import UNGATED
-from protocol.contracts.lending.product_records import PRODUCTS, get_product
+from protocol.contracts.controls_rules import ControlsRules
 from protocol.contracts.members import records as members
 from protocol.contracts.registry.upgrades import get_versions
 from protocol.contracts.treasury.records import LINES
 from protocol.vm.contract import Registry
 from protocol.vm.view import View
 
-ACT_BY_LETTER: Final = "activation letter"
-"""The power of the role `desk`, which comes from members' key policies and not from a method."""
 ADMIT_VERIFIED: Final = "verified admission"
 """What is left of `members.admit` where a registrar's verification is the step that is counted."""
 
@@ -42,19 +41,25 @@ class Power(Struct, frozen=True, forbid_unknown_fields=True):
     Args:
         limit: what one officer can pass with it, as an amount or a count; `ANY` if there is no limit.
         period_days: of that limit; 0 if it has no fixed period.
+        is_imprest: only a review restarts that limit.
     """
 
     method: str
     limit: _Count = ANY
     period_days: _Count = 0
+    is_imprest: bool | UnsetType = UNSET
 
 
 class Office(Struct, frozen=True, forbid_unknown_fields=True):
-    """A role, how many hold it, and what each of them can do alone."""
+    """A role, how many hold it, and what each of them can do and take alone.
+
+    Annual reports of the first format have no `stakes`.
+    """
 
     role: str
     holders: _Count
     powers: tuple[Power, ...]
+    stakes: tuple[Stake, ...] | UnsetType = UNSET
 
 
 class Waiver(Struct, frozen=True, forbid_unknown_fields=True):
@@ -66,10 +71,11 @@ class Waiver(Struct, frozen=True, forbid_unknown_fields=True):
 
 
 class Powers(Struct, frozen=True, forbid_unknown_fields=True):
-    """All offices and waivers, with amounts in one asset."""
+    """All offices, waivers and losses, in one asset. Annual reports of the first format have no `losses`."""
 
     offices: tuple[Office, ...]
     waivers: tuple[Waiver, ...]
+    losses: tuple[Loss, ...] | UnsetType = UNSET
 
 
 def read_powers(view: View, asset: int) -> Powers | None:
@@ -88,27 +94,25 @@ def read_powers(view: View, asset: int) -> Powers | None:
     for role, power in _list_powers(view, registry, asset):
         if role in powers and power.limit and power not in powers[role]:
             powers[role].append(power)
-    offices = [Office(role, holders[role], tuple(found)) for role, found in powers.items()]
-    return Powers(tuple(offices), tuple(_list_waivers(view, officers)))
-
-
-def list_officers_methods(registry: Registry) -> Iterator[tuple[str, int, tuple[str, ...]]]:
-    """List the methods that officers call, each with its duty and its usual roles."""
-    for contract in registry.contracts:
-        for method in contract.methods:
-            name, control = f"{contract.name}.{method.name}", find_control(contract, method)
-            if control is not None and (roles := (*list_roles(method), *control.roles)):
-                yield name, control.duty, roles
-            elif name in UNGATED:
-                yield name, DutyKind.ROUTINE, UNGATED[name]
+    exposure = Exposure(view, registry, asset)
+    offices = [
+        Office(role, holders[role], tuple(found), exposure.list_stakes((role,)))
+        for role, found in powers.items()
+    ]
+    return Powers(tuple(offices), tuple(_list_waivers(view, officers)), exposure.list_losses(powers))
 
 
 def _list_powers(view: View, registry: Registry, asset: int) -> Iterator[tuple[str, Power]]:
     yield DESK, Power(ACT_BY_LETTER)
     for name, number, roles in list_officers_methods(registry):
-        duty = DUTIES[number]
+        duty = get_duty(ControlsRules.of(registry), number)
         limit = get_limits(view, duty, asset if duty.is_money else 0).one
-        power = Power(name, multiply(limit, duty.get_multiple(Step.ONE) or 1), duty.period_days)
+        power = Power(
+            name,
+            multiply(limit, duty.get_multiple(Step.ONE) or 1),
+            duty.period_days,
+            duty.is_imprest or UNSET,
+        )
         if number == DutyKind.CASH_IN:
             tills = list_tills(view, asset)
             power = Power(name, max([row.float_limit for row in tills], default=0) if limit else 0)
@@ -117,19 +121,9 @@ def _list_powers(view: View, registry: Registry, asset: int) -> Iterator[tuple[s
         elif number == DutyKind.PAYMENT:
             roles = (*roles, *[line.owner for _, line in LINES.scan(view)])
         elif number == DutyKind.LOAN_APPROVAL:
-            yield from _list_loan_powers(view, name, asset)
+            yield from ((role, Power(name, most)) for role, most in find_sole_lenders(view, asset).items())
             continue
         yield from ((role, power) for role in roles)
-
-
-def _list_loan_powers(view: View, method: str, asset: int) -> Iterator[tuple[str, Power]]:
-    """List the committees of which one member approves a loan alone, each with its largest loan."""
-    largest: dict[str, int] = {}
-    for key, row in PRODUCTS.scan(view):
-        product = get_product(view, PRODUCTS.parts(key)[0])
-        if row.is_open and product.asset == asset and product.approvals <= 1:
-            largest[product.committee] = max(largest.get(product.committee, 0), product.principal_max)
-    return ((committee, Power(method, principal)) for committee, principal in largest.items())
 
 
 def _verifies_identity(view: View) -> bool:

@@ -46,6 +46,10 @@ def show_powers(*, currency: str = "") -> None:
     lines, (__, alone, loss), colon = [table["title"], ""], table["heads"], tr(": ")
     for row in table["offices"]:
         lines += [row["office"], f"  {alone}{colon}{row['alone']}", f"  {loss}{colon}{row['loss']}"]
+    if losses := table.get("losses"):  # An older gateway has none.
+        lines += ["", losses["title"]]
+        lines += [f"  {row['who']}{colon}{row['loss']}" for row in losses["rows"]]
+        lines.append(losses["note"])
     if table["waived"]:
         lines += ["", tr("Waived controls")]
     for one in table["waived"]:

@@ -6,7 +6,8 @@ from typing import Annotated, Any, Final
 
 import msgspec
 
-from node.backoffice.controls import exceptions, power_texts
+from node.backoffice.controls import exceptions, loss_texts, power_texts
+from node.backoffice.controls.losses import add_up
 from node.backoffice.controls.powers import read_powers
 from node.client.json_values import to_hex
 from node.common.amounts import format_amount
@@ -23,6 +24,7 @@ from protocol import codec
 from protocol.addresses import format_tx_id
 from protocol.chain.receipt import Event, Receipt, decode_receipt
 from protocol.chain.transaction import decode_signed
+from protocol.contracts.acts import ANY
 from protocol.contracts.assets.records import ASSETS
 from protocol.contracts.controls.officers import Officers
 from protocol.contracts.members.records import find_by_account
@@ -70,6 +72,23 @@ class WaivedForm(Form):
     remedy: str
 
 
+class LossForm(Form):
+    """What a group can take. `amount` adds up the parts of `loss` that have a figure; null: no limit."""
+
+    group: str
+    who: str
+    loss: str
+    amount: str | None
+
+
+class LossTable(Form):
+    """The largest losses, in the caller's language."""
+
+    title: str
+    rows: list[LossForm]
+    note: str
+
+
 class PowersForm(Form):
     """What each office can do alone. `note` says what the chain cannot see, or that it lacks `controls`."""
 
@@ -79,6 +98,7 @@ class PowersForm(Form):
     offices: list[OfficePowers]
     waived: list[WaivedForm]
     note: str
+    losses: LossTable
 
 
 class ExceptionItem(Form):
@@ -108,19 +128,29 @@ class ExceptionPage(Form):
 
 
 async def get_powers(call: Call, params: PowersParams) -> PowersForm:
-    """Return the table of what each office can do alone, and the waived controls."""
+    """Return the table of what each office can do alone, the largest losses, and the waived controls."""
     tr = Translator(call.language)
     with call.view() as view:
         powers, asset = read_powers(view, params.asset), ASSETS.get(view, ASSETS.key(params.asset))
     decimals, symbol = (0, "") if asset is None else (asset.decimals, asset.symbol)
     note = power_texts.NOT_RUNNING if powers is None else power_texts.UNSEEN
     form = PowersForm(
-        powers is not None, tr(power_texts.TITLE), [tr(head) for head in power_texts.HEADS], [], [], tr(note)
+        powers is not None,
+        tr(power_texts.TITLE),
+        [tr(head) for head in power_texts.HEADS],
+        [],
+        [],
+        tr(note),
+        LossTable(tr(loss_texts.TITLE), [], tr(loss_texts.NOTE)),
     )
     for office in powers.offices if powers else ():
         name, alone, loss = power_texts.describe_office(office, lambda n: format_amount(n, decimals, symbol))
         methods = [power.method for power in office.powers]
         form.offices.append(OfficePowers(office.role, office.holders, tr(name), tr(alone), tr(loss), methods))
+    for row in (powers.losses or ()) if powers else ():
+        who, loss = loss_texts.describe_loss(row, lambda n: format_amount(n, decimals, symbol))
+        total = add_up(row.stakes)
+        form.losses.rows.append(LossForm(row.group, tr(who), tr(loss), None if total == ANY else str(total)))
     for waiver in powers.waivers if powers else ():
         control, remedy = power_texts.describe_waiver(waiver)
         form.waived.append(WaivedForm(waiver.kind, tr(control), tr(remedy)))
@@ -193,7 +223,7 @@ METHODS: tuple[Method[Any], ...] = (
         "controls_getPowers",
         PowersParams,
         PowersForm,
-        "What each office can do alone, and the waived controls.",
+        "What each office can do alone, the largest losses, and the waived controls.",
         get_powers,
         access=MEMBERS_AND_OFFICERS,
     ),

@@ -31,13 +31,19 @@ function notice({ kind, text, facts: about }) {
   return h('div.notice', h('p', text), call && signButton(label, () => act([call], { say })));
 }
 
-function table({ title, heads, offices, waived, note }) {
+function table({ title, heads, offices, waived, note, losses }) {
   const office = (one) => [h('h3', one.office), facts([heads[1], one.alone], [heads[2], one.loss])];
   return [
     waived.length > 0 &&
       card(
         t('oversight.waived'),
         waived.map((one) => [h('p', one.control), hint(t('oversight.remedy', one))]),
+      ),
+    losses.rows.length > 0 &&
+      card(
+        losses.title,
+        losses.rows.map((row) => [h('h3', row.who), h('p', row.loss)]),
+        hint(losses.note),
       ),
     card(title, hint(t('oversight.holders')), offices.map(office), hint(note)),
   ];

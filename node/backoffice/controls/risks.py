@@ -1,0 +1,191 @@
+"""What dishonest officers can take by each method, and the groups that the table of losses names.
+
+A test requires every method that one or two officers can pass to be in `RISKS` or in `GIVES_NOTHING`, and
+every role to be in `GROUPS`. Who may call a method, and up to which limit, is read from its declaration.
+"""
+
+from itertools import product
+from typing import Final, Literal, NamedTuple, TypeAlias
+
+from node.wallet.activation import DESK
+from protocol.contracts.acts import DutyKind
+from protocol.contracts.assets.records import AUDITOR
+from protocol.contracts.auth import REGISTRAR
+from protocol.contracts.controls.roles import (
+    BOOKKEEPER,
+    CASHIER,
+    CUSTODIAN,
+    LOAN_OFFICER,
+    MANAGER,
+    SECOND_OFFICERS,
+    SUPERVISORS,
+)
+from protocol.contracts.controls.table import COMMITTEE
+from protocol.contracts.members.records import BOARD
+from protocol.contracts.security.records import VALUER
+from protocol.contracts.surplus.records import RECORDER
+from protocol.contracts.treasury.records import TREASURER
+
+ACT_BY_LETTER: Final = "activation letter"
+"""The power of the role `desk`, which comes from members' key policies and not from a method."""
+LEND_ALONE: Final = "loan with one approval"
+"""The power of a committee whose product asks for a single approval."""
+CONNECTOR: Final = "connector key"
+"""It stands for a role here, although it is appointed for one linked account."""
+
+RiskKind: TypeAlias = Literal[
+    "payments",
+    "till",
+    "codes",
+    "all_codes",
+    "banking",
+    "shortages",
+    "bank_credits",
+    "overrides",
+    "loans",
+    "admissions",
+    "recoveries",
+    "scores",
+    "valuations",
+    "identities",
+    "payout_files",
+    "own_rows",
+    "page",
+    "unknown",
+    "everything",
+]
+GroupKind: TypeAlias = Literal[
+    "approver",
+    "other",
+    "teller",
+    "custodian",
+    "connector",
+    "registrar",
+    "lender",
+    "assessor",
+    "books",
+    "teller_custodian",
+    "committee",
+    "teller_witness",
+    "registrar_second",
+    "valuer_second",
+    "directors",
+    "other_pair",
+    "operator",
+    "board",
+]
+Person: TypeAlias = tuple[str, ...]
+"""The roles of one officer."""
+
+
+class Risk(NamedTuple):
+    """A way to take value.
+
+    Args:
+        methods: whoever may call one of these can gain by it.
+        duty: whose limits bound it, if any.
+        seconds: who can be the second officer, besides directors and the checkers of the duty.
+        is_former: it exists only without imprest limits.
+    """
+
+    kind: RiskKind
+    methods: tuple[str, ...]
+    duty: int | None = None
+    takes_two: bool = False
+    seconds: tuple[str, ...] = ()
+    is_former: bool = False
+
+
+TELLER: Final[Person] = (CASHIER, DESK)
+_WITNESSES: Final = (DESK, SUPERVISORS, *SECOND_OFFICERS)
+_DEPOSITS: Final = ("assets.cash_in", "teller.deposit")
+_BANK_CREDITS: Final = (
+    "bank.import_statement",
+    "bank.assign",
+    "bank.accept_schedule",
+    "bank.release_entry",
+    "bank.fail_payout",
+)
+
+RISKS: Final = (
+    Risk("till", _DEPOSITS),
+    Risk("codes", (ACT_BY_LETTER,)),
+    Risk("banking", ("assets.settle",), DutyKind.CASH_BANKED),
+    Risk("shortages", _DEPOSITS, DutyKind.CASH_BANKED, takes_two=True, seconds=(CASHIER, TREASURER)),
+    Risk("bank_credits", _BANK_CREDITS, DutyKind.BANK_CREDIT, takes_two=True, seconds=(TREASURER,)),
+    Risk("bank_credits", ("bank.post_confirmed",), DutyKind.BANK_CREDIT),
+    Risk("payments", ("treasury.approve",), DutyKind.PAYMENT, seconds=(BOOKKEEPER,)),
+    Risk("payments", ("treasury.approve_booking",), DutyKind.JOURNAL_ENTRY, seconds=(BOOKKEEPER,)),
+    Risk("payments", ("lending.waive", "charges.waive"), DutyKind.WAIVER, seconds=(LOAN_OFFICER,)),
+    Risk("overrides", (LEND_ALONE,), DutyKind.LOAN_OVERRIDE),
+    Risk("overrides", ("lending.approve",), DutyKind.LOAN_OVERRIDE, takes_two=True, seconds=(COMMITTEE,)),
+    Risk("loans", (LEND_ALONE,)),
+    Risk("loans", ("lending.approve",), takes_two=True, seconds=(COMMITTEE,)),
+    Risk("all_codes", (ACT_BY_LETTER,), takes_two=True, seconds=_WITNESSES),
+    Risk("all_codes", (ACT_BY_LETTER,), is_former=True),
+    Risk("admissions", ("members.attest_kyc", "members.admit"), DutyKind.ADMISSION),
+    Risk("recoveries", ("recovery.attest", "recovery.confirm"), takes_two=True),
+    Risk("scores", ("credit.attest",)),
+    Risk("valuations", ("security.value",), takes_two=True, seconds=(VALUER, *SECOND_OFFICERS)),
+    Risk("identities", ("directory.set_record", "directory.set_contacts"), is_former=True),
+    Risk("payout_files", ("bank.send_payout_batch",), is_former=True),
+)
+
+GIVES_NOTHING: Final = {
+    "It only asks for, refuses or stops something.": (
+        "assets.attest assets.freeze bank.revoke_connector controls.reject controls.stop lending.call_in "
+        "lending.reject members.cancel_role members.decline members.report_death multisig.cancel "
+        "shares.decline_transfer treasury.book treasury.reject treasury.reject_booking treasury.request "
+        "treasury.stop_stream voting.veto members.suspend"
+    ),
+    "It keeps a record, and moves no money.": (
+        "assets.confirm_attestation audit.answer audit.end audit.engage audit.raise audit.settle auth.open "
+        "bank.make_deduction_list credit.answer directory.add_record directory.detach directory.erase "
+        "directory.propose_contacts directory.set_identity directory.set_pepper lending.give_reason "
+        "members.apply members.certify members.reactivate sched.retry surplus.note voting.be_clerk"
+    ),
+    "It moves cash that the till limit and the sum of shortages already count.": (
+        "assets.confirm_cash assets.count_cash assets.draw assets.hand_over assets.refund_cash "
+        "teller.confirm teller.reverse"
+    ),
+    "It pays what the owner of the money has asked for.": (
+        "bank.approve_payout_batch bank.make_payout_batch bridge.settle settlement.settle_estate "
+        "shares.approve_transfer"
+    ),
+    "It corrects an entry or a due date, and the money stays owed.": (
+        "bank.close_schedule bank.reopen lending.backdate lending.grant_plan lending.reschedule "
+        "lending.reverse"
+    ),
+}
+"""The other methods that one or two officers can pass, by the reason why they add nothing to a loss."""
+
+
+def _each(*roles: str) -> list[Person]:
+    return [(role,) for role in roles]
+
+
+def _teams(*places: list[Person]) -> list[tuple[Person, ...]]:
+    return list(product(*places))
+
+
+GROUPS: Final[dict[GroupKind, list[tuple[Person, ...]]]] = {
+    "approver": _teams(_each(TREASURER, MANAGER, BOARD, LOAN_OFFICER)),
+    "teller": _teams([TELLER]),
+    "custodian": _teams(_each(CUSTODIAN)),
+    "connector": _teams(_each(CONNECTOR)),
+    "registrar": _teams(_each(REGISTRAR)),
+    "lender": _teams(_each(COMMITTEE)),
+    "assessor": _teams(_each("assessor")),
+    "other": _teams(
+        _each(BOOKKEEPER, SUPERVISORS, AUDITOR, VALUER, RECORDER, "compliance", "directory", "scheduler")
+    ),
+    "books": _teams(_each(BOOKKEEPER, TREASURER, BOARD), _each(*SECOND_OFFICERS)),
+    "teller_custodian": _teams([TELLER], _each(CUSTODIAN)),
+    "committee": _teams(_each(COMMITTEE), _each(COMMITTEE)),
+    "teller_witness": _teams([TELLER], [TELLER, *_each(SUPERVISORS, *SECOND_OFFICERS, BOARD)]),
+    "registrar_second": _teams(_each(REGISTRAR), _each(REGISTRAR, SUPERVISORS, *SECOND_OFFICERS, BOARD)),
+    "valuer_second": _teams(_each(VALUER), _each(VALUER, *SECOND_OFFICERS, BOARD)),
+    "directors": _teams(_each(BOARD), _each(BOARD)),
+    "other_pair": _teams(_each(LOAN_OFFICER), _each(LOAN_OFFICER, *SECOND_OFFICERS, BOARD)),
+}
+"""The teams of one or two officers that each row stands for. A row shows the worst of them."""

@@ -102,6 +102,7 @@ LATER_VERSIONS: Final[tuple[Contract, ...]] = (
     directory.CONTRACT,
     bank.CONTRACT,
     controls.VERSION_2,
+    registry.VERSION_3,
 )
 """Oldest first; also the first version of a contract that the first release lacked. A chain runs one when its
 founding document pins it, or once it has decided it."""

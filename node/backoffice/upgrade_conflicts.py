@@ -1,9 +1,9 @@
 """Keep a decision on contract versions from voiding a proposal that is before the members.
 
-A proposal is one atomic program without branches, and `registry.upgrade` fails if its version already runs.
-Adopting one of its versions in another way therefore makes all of them fail. The released versions of
-`registry` allow that, so it is refused before anybody signs: in the gateway's simulation, which `coop` and
-the web pages ask for, and in `coopd contract decide`.
+A proposal is one atomic program without branches. Before version 3 of `registry`, `registry.upgrade` fails if
+its version already runs, so adopting one of a proposal's versions in another way makes all of them fail. On
+those chains it is refused before anybody signs: in the gateway's simulation, which `coop` and the web pages
+ask for, and in `coopd contract decide`.
 """
 
 from collections.abc import Iterator
@@ -17,6 +17,7 @@ from protocol.contracts.controls import records as controls
 from protocol.contracts.controls import requests
 from protocol.contracts.multisig import methods as multisig
 from protocol.contracts.multisig.records import PROGRAMS as PENDING_PROGRAMS
+from protocol.contracts.registry.rules import RegistryRules
 from protocol.contracts.registry.upgrades import get_versions, upgrade
 from protocol.contracts.stored import PROGRAM, load_program
 from protocol.contracts.voting import records as voting
@@ -62,6 +63,8 @@ def check_no_conflict(view: View, program: Value, now: int) -> None:
         RpcFailure: tx.voids_proposal, tx.upgrade_approved.
     """
     registry = REGISTRY.at(get_versions(view)) or REGISTRY
+    if RegistryRules.of(registry).least_versions:
+        return
     calls = _parse_calls(registry, program)
     if not (wanted := list(filter(None, map(_read_upgrade, _expand(view, registry, calls))))):
         return

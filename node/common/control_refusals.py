@@ -70,6 +70,11 @@ RULES: Final = {
     "request": _("request {actual} is not in the queue."),
     "not_an_officer": _("{actual} holds no role, so there is nothing to stop."),
     "stop": _("no stop is in force for {actual}."),
+    "voted_freeze": _("the members have frozen the account of {actual}, so only their vote can lift that."),
+    "reversal_filed": _(
+        "request {actual} already asks for this reversal. The manager, a treasurer or a director can approve "
+        "or decline it."
+    ),
     "first_key": _("the keys of {actual} have never been replaced."),
     "incompatible": _(
         "the roles {limit} and {actual} check each other. Only a vote of the members can accept the pair."

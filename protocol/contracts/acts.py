@@ -74,6 +74,25 @@ class Limits(Record):
         return (self.one, self.two, self.three, self.board)[step - 1]
 
 
+@dataclass(frozen=True, slots=True)
+class Reclaim:
+    """What the reversal of a credit takes back from an account's owner.
+
+    Args:
+        credit: the state key of what is reversed, such as a receipt.
+        amount: from the savings and the current account together.
+        savings: the number of each savings account that got a part of it, with that part.
+        code: the `PostingCode` of the reversal.
+    """
+
+    credit: bytes
+    owner: Address
+    asset: int
+    amount: int
+    savings: tuple[tuple[int, int], ...]
+    code: int
+
+
 @dataclass(slots=True)
 class Act:
     """What one call puts at risk. It is never changed once it is made.
@@ -93,6 +112,7 @@ class Act:
         instead: what runs in place of the method when signatures are missing, so that the call neither fails
             nor waits in the queue. It returns the result of the call.
         makers: who counts as its maker in place of the caller, whatever their roles.
+        reclaim: what is held while a request for this call waits.
     """
 
     duty: int
@@ -110,6 +130,7 @@ class Act:
     countersigner: Address | None = None
     instead: Callable[[], int] | None = None
     makers: tuple[Address, ...] | None = None
+    reclaim: Reclaim | None = None
 
 
 @dataclass(frozen=True, slots=True)

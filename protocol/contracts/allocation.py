@@ -15,6 +15,7 @@ from collections.abc import Callable
 from functools import partial
 from typing import Annotated, Final, TypeAlias
 
+from protocol.contracts.acts import Reclaim
 from protocol.contracts.charging.owed import collect_owed
 from protocol.contracts.ledger.accounts import account_key
 from protocol.contracts.ledger.chart import Chart, PostingCode
@@ -255,12 +256,26 @@ def _may_reopen(view: View, move: Move) -> bool:
     return is_payoff and get_member(view, loan.member).status in STAYING
 
 
-def _take_from_savings(ctx: Context, move: Move, current: bytes) -> None:
-    view, number = ctx.view, move.number
+def describe_reclaim(
+    credit: bytes, account: Address, asset: int, moves: tuple[Move, ...], amount: int, code: int
+) -> Reclaim:
+    """Return what `reverse_allocation` would take from a member. Loan payments come back from their loans."""
+    repaid = sum([move.amount for move in moves if move.event])
+    saved = tuple([(move.number, move.amount) for move in moves if move.target == Target.SAVINGS])
+    return Reclaim(credit, account, asset, amount - repaid, saved, code)
+
+
+def count_free_savings(view: View, number: int) -> int:
+    """Return the balance of a savings account, less what is locked or waits to be withdrawn."""
     account = savings_records.get_savings(view, number)
     product = savings_records.get_product(view, account.product)
     bound = account.locked + count_waiting(view, product.asset, number)
-    amount = min(move.amount, savings_records.find_balance(view, number, product) - bound)
+    return savings_records.find_balance(view, number, product) - bound
+
+
+def _take_from_savings(ctx: Context, move: Move, current: bytes) -> None:
+    number = move.number
+    amount = min(move.amount, count_free_savings(ctx.view, number))
     if amount > 0:
         savings.lock(ctx, number, amount)
         savings.seize(ctx, number, amount, current, PostingCode.SAVINGS_REVERSED)

@@ -41,6 +41,23 @@ class ControlsRules(RuleSet, contract=52):
 
     # --- members' records, deposits and freezes
 
+    checked_records = since(
+        2,
+        "Any change of your record or contact details, and a repeated check of your identity, takes two "
+        "officers.",
+    )
+    checked_deposits = since(
+        2,
+        "A cash deposit for somebody who is neither a member nor a verified applicant takes two officers.",
+        "The manager, a treasurer or a director can give the second count of a deposit.",
+    )
+    reversal_holds = since(2, "While the reversal of a deposit waits for approval, its amount is held.")
+    counted_freezes = since(
+        2,
+        "Freezing the accounts of more than a few members takes the board, which can also lift an officer's "
+        "freeze.",
+    )
+
     # --- counter transactions
 
     # --- officers' keys

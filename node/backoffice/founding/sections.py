@@ -79,6 +79,7 @@ _FORM_2: Final = {
 _FORM_3: Final = {
     **_FORM_2,
     "controls": 2,
+    "registry": 3,
 }
 VERSIONS_BY_FORM: Final[dict[int, Versions]] = {
     form: tuple(sorted([(LATEST.by_name[name].id, version) for name, version in versions.items()]))

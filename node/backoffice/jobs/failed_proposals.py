@@ -6,6 +6,7 @@ from typing import NamedTuple
 from node.backoffice.upgrade_conflicts import read_upgrades
 from node.common.error_catalog import by_code
 from node.common.i18n.message import Message, _
+from protocol.contracts.registry.rules import RegistryRules
 from protocol.contracts.stored import load_program
 from protocol.contracts.voting.records import BY_STATE, PROGRAMS, PROPOSALS, ProposalState, get_proposal
 from protocol.vm.contract import Registry
@@ -29,7 +30,7 @@ def list_failed_proposals(view: View, registry: Registry, now: int) -> Iterator[
             continue
         upgrades = read_upgrades(registry, load_program(view, PROGRAMS, number))
         in_force = [one is not None and one.is_in_force(registry) for one in upgrades]
-        if not any(in_force):
+        if not any(in_force) or (RegistryRules.of(registry).least_versions and not all(in_force)):
             text = _(
                 "Proposal {n} passed, but its program failed ({error}). Remove the cause and run it again",
                 n=number,

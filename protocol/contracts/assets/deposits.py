@@ -43,6 +43,7 @@ from protocol.contracts.assets.records import (
     get_moving,
 )
 from protocol.contracts.assets.rules import AssetsRules
+from protocol.contracts.controls_rules import ControlsRules
 from protocol.contracts.ledger import holds
 from protocol.contracts.ledger.accounts import account_key, get_account, open_account
 from protocol.contracts.ledger.chart import Chart, PostingCode
@@ -212,12 +213,16 @@ def describe_pending(view: View, hold: int) -> Act | None:
         return None
     row = get_receipt(view, receipt)
     if row.member == receipt.teller and not row.is_by_grant:
-        # The teller is a party, so one other officer takes their place, within the teller's own limit.
-        till = CASHIERS.get(view, CASHIERS.key(receipt.teller, receipt.asset))
-        return _describe_within(row.member, receipt.asset, row.amount, till.four_eyes_limit if till else 0)
+        return describe_own_pending(view, receipt, row)
     act = describe_confirmation(receipt.teller, row.member, receipt.asset, row.amount)
     # The holder of a grant could otherwise give both signatures.
     return dataclasses.replace(act, signed=()) if row.is_by_grant else act
+
+
+def describe_own_pending(view: View, receipt: ReceiptId, row: Receipt) -> Act:
+    """Return the act of confirming a teller's own deposit. One officer suffices within the teller's limit."""
+    till = CASHIERS.get(view, CASHIERS.key(receipt.teller, receipt.asset))
+    return _describe_within(row.member, receipt.asset, row.amount, till.four_eyes_limit if till else 0)
 
 
 def describe_confirmation(teller: Address, member: Address, asset: int, amount: int) -> Act:
@@ -297,9 +302,11 @@ def _use_slip(ctx: Context, teller: Address, slip: bytes) -> None:
 
 
 def credit_pending(ctx: Context, receipt: ReceiptId) -> Receipt:
-    """Credit pending cash to the current account, as the teller who has counted it again."""
+    """Credit pending cash to the current account, as the officer who has counted it again."""
     view = ctx.view
-    _check_second_teller(ctx, receipt)
+    is_checked_by_gate = ControlsRules.of(ctx).checked_deposits and ctx.environment.system is None
+    if not is_checked_by_gate:
+        _check_second_teller(ctx, receipt)
     get_moving(view, receipt.asset)
     row = replace(get_receipt(view, receipt), state=ReceiptState.CREDITED, changed=ctx.environment.day)
     holds.capture(ctx.enter(ID), row.hold, None)

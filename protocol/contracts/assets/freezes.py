@@ -10,6 +10,7 @@ from typing import Annotated, Final
 from protocol.contracts import sched
 from protocol.contracts.assets.errors import AssetsError
 from protocol.contracts.assets.records import FREEZE_SECONDS_MAX, FROZEN, ID, Freeze, get_asset
+from protocol.contracts.controls_rules import ControlsRules
 from protocol.contracts.ledger.accounts import (
     ACCOUNT,
     COMPLIANCE,
@@ -70,7 +71,8 @@ def lift_freeze(ctx: Context, account: Address, asset: AssetId) -> bool:
     """Lift a freeze order when it has expired or the members have decided to lift it."""
     view = ctx.view
     row = FROZEN.need(view, FROZEN.key(account, asset), AssetsError.NOT_FROZEN, "assets.frozen", account)
-    if ctx.environment.system != "gov" and ctx.environment.time < row.until:
+    is_resolved = ControlsRules.of(ctx).counted_freezes and ctx.environment.system is None
+    if ctx.environment.system != "gov" and not is_resolved and ctx.environment.time < row.until:
         return False  # another order came after the one that ends now
     _flag(view, account, asset, on=False)
     ctx.emit(Frozen(account, asset, row.document, until=0))

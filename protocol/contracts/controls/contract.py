@@ -9,12 +9,14 @@ from protocol.contracts.controls import (
     bylaws,
     declining,
     events,
+    freezes,
     imprest,
     imprest_queries,
     persons,
     queries,
     records,
     requests,
+    reversal_holds,
     stops,
 )
 from protocol.contracts.controls.errors import ApprovalError, ControlsError
@@ -109,6 +111,8 @@ VERSION_2: Final = replace(
         records.ITEM_REQUESTS,
         records.VOTES_AGAINST,
         records.MEMBERSHIPS,
+        reversal_holds.REVERSAL_HOLDS,
+        freezes.VOTED_FREEZES,
     ),
     methods=(
         *CONTRACT.methods,
@@ -135,6 +139,7 @@ VERSION_2: Final = replace(
     errors=(
         *CONTRACT.errors,
         *ApprovalError.types(),
+        *reversal_holds.ReversalError.types(),
     ),
     guard=partial(guard, 2),
 )

@@ -8,7 +8,7 @@ need at least what their sum needs. The signature of a party, or of an officer w
 from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 
-from protocol.contracts.acts import ANY, Act, DutyKind, Limits, Step
+from protocol.contracts.acts import ANY, Act, DutyKind, Limits, Reclaim, Step
 from protocol.contracts.controls.duties import Duty, get_duty
 from protocol.contracts.controls.errors import ControlsError
 from protocol.contracts.controls.events import Countersigned, Waived
@@ -23,6 +23,7 @@ from protocol.contracts.controls.records import (
     VOUCHERS,
     Need,
 )
+from protocol.contracts.controls.reversal_holds import check_not_filed
 from protocol.contracts.controls.roles import LOAN_OFFICER, SUPERVISORS
 from protocol.contracts.controls.sums import Sum, Sums
 from protocol.contracts.controls_rules import ControlsRules
@@ -46,6 +47,7 @@ class Attempt:
         waited: seconds for which the request has had enough approvals.
         is_for_board: it runs as the founding account, so every call needs a resolution.
         wait: the longest waiting period that is not over, in seconds.
+        reclaims: what its reversals take back, which the queue holds while the request waits.
     """
 
     signers: tuple[Address, ...]
@@ -53,6 +55,7 @@ class Attempt:
     is_for_board: bool
     needs: list[Need] = field(default_factory=list)
     wait: int = 0
+    reclaims: list[Reclaim] = field(default_factory=list)
 
 
 def judge(ctx: Context, maker: Address, act: Act) -> CallFailed | None:
@@ -61,6 +64,10 @@ def judge(ctx: Context, maker: Address, act: Act) -> CallFailed | None:
     duty = get_duty(rules, act.duty)
     if rules.imprest_limits:
         act = _complete(ctx, duty, act)
+    if act.reclaim is not None and rules.reversal_holds:
+        check_not_filed(ctx.view, act.reclaim)
+        if isinstance(ctx.environment.attempt, Attempt):
+            ctx.environment.attempt.reclaims.append(act.reclaim)
     sums = Sums(ctx, duty, act)
     is_daily_work = act.least_step == Step.ONE and not duty.waits_alone and act.makers is None
     if is_daily_work and maker not in act.parties and not ctx.grant and not _is_for_board(ctx):

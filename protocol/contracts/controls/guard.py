@@ -6,6 +6,7 @@ from typing import Final
 
 from protocol.codec import Value
 from protocol.contracts.acts import Act, Control, DutyKind
+from protocol.contracts.controls.cash_deposits import COMPLETIONS
 from protocol.contracts.controls.errors import ControlsError
 from protocol.contracts.controls.gate import judge
 from protocol.contracts.controls.officers import Officers
@@ -57,6 +58,8 @@ def list_added_roles(contract: Contract, method: Method) -> tuple[str, ...]:
         return PREPARERS
     if name in REPLACED and contract.name == "treasury":
         return (*SECOND_OFFICERS, BOARD)
+    if name == "assets.lift_freeze":
+        return (BOARD,)
     return (MANAGER,) if name == "controls.stop" else ()
 
 
@@ -104,6 +107,8 @@ def _gate(contract: Contract, method: Method) -> Method:
             if act is not None:
                 if is_stopped(ctx.view, maker):
                     fail(ControlsError.STOPPED, "controls.stopped", None, maker)
+                if name in COMPLETIONS and ControlsRules.of(ctx).checked_deposits:
+                    act = COMPLETIONS[name](ctx, act, *arguments)
                 refusal = judge(ctx, maker, act)
                 if (
                     act.instead is not None

@@ -25,6 +25,7 @@ from protocol.contracts.controls.records import (
     Request,
     RequestId,
 )
+from protocol.contracts.controls.reversal_holds import free_holds, place_holds
 from protocol.contracts.controls.roles import SUPERVISORS
 from protocol.contracts.controls.treasury_items import TreasuryItem, find_item
 from protocol.contracts.controls_rules import ControlsRules
@@ -293,6 +294,7 @@ def _attempt(ctx: Context, number: int, row: Request) -> tuple[Outcome, Attempt]
     inner = outer.enter(crypto.sha256(codec.encode(("request", number))), (row.account,), waited=row.waited)
     inner.attempt, inner.job = attempt, None  # its calls may schedule jobs, as they could in a transaction
     mark, touched = view.mark(), dict(view.touched)
+    free_holds(ctx, number)
     outcome = run_stored(view, ctx.registry, inner, load_program(view, PROGRAMS, number))
     if outcome.code == Code.OK and not all(need.is_signed for need in attempt.needs):
         outcome = Outcome(int(ControlsError.SIGNATURES), ())
@@ -313,6 +315,7 @@ def _settle(ctx: Context, number: int, row: Request, outcome: Outcome, attempt: 
         return
     if outcome.code in _HELD_BACK:
         _replace_needs(view, number, attempt.needs)
+        place_holds(ctx, number, attempt.reclaims)
     if item := _find_item(ctx, number, row):
         ITEM_REQUESTS.put(view, ITEM_REQUESTS.key(number), ItemRequest(item.source, item.number))
         item.note_approvals(view, attempt.signers)
@@ -351,6 +354,7 @@ def delete(ctx: Context, number: int, row: Request) -> None:
         ITEM_REQUESTS.delete(ctx.view, ITEM_REQUESTS.key(number))
         for key, _ in list(VOTES_AGAINST.scan(ctx.view, number)):
             VOTES_AGAINST.delete(ctx.view, key)
+    free_holds(ctx, number)
     _replace_needs(ctx.view, number, [])
     delete_program(ctx.view, PROGRAMS, number)
     if row.job:

@@ -14,6 +14,7 @@ from protocol.contracts.controls.amount_changes import (
 from protocol.contracts.controls.bylaws import get_cash_ceiling, is_pair_accepted
 from protocol.contracts.controls.errors import ControlsError
 from protocol.contracts.controls.events import StopEnded, Waived
+from protocol.contracts.controls.freezes import note_freeze
 from protocol.contracts.controls.officers import Officers
 from protocol.contracts.controls.persons import find_person
 from protocol.contracts.controls.records import CASH_CEILINGS, CashCeiling
@@ -131,6 +132,7 @@ BEFORE: Final[dict[str, Callable[..., None]]] = {
 """Checks that are given the context and the arguments."""
 
 AFTER: Final[dict[str, Callable[..., None]]] = {
+    "assets.freeze": note_freeze,
     "controls.set_limits": follow_bylaw,
     "controls.reset_limits": follow_repeal,
     "members.grant_role": _note_election,

@@ -18,6 +18,7 @@ from protocol.contracts.assets.records import AUDITOR
 from protocol.contracts.auth import REGISTRAR, has_role
 from protocol.contracts.controls.amounts import get_tiers
 from protocol.contracts.controls.errors import ControlsError
+from protocol.contracts.controls.freezes import describe_freeze, describe_lifting
 from protocol.contracts.controls.officers import Officers
 from protocol.contracts.controls.records import ID
 from protocol.contracts.controls.roles import CASHIER, CUSTODIAN, ELECTED, MANAGER, SUPERVISORS
@@ -226,6 +227,8 @@ def _attest_kyc(ctx: Context, member: int, *_: Value) -> Act:
     row = get_member(ctx.view, member)
     if ctx.actor is None or not has_role(ctx.view, ctx.actor, REGISTRAR, ctx.environment.waited):
         return Act(DutyKind.RESOLUTION, (row.account,))  # the board, in place of a registrar
+    if row.tag and ControlsRules.of(ctx).checked_records:
+        return Act(DutyKind.CONTACT_CHANGE, (row.account,))  # It replaces an earlier verification.
     return _admit_one(ctx, member) if row.status == MemberStatus.APPLICANT else Act(DutyKind.ROUTINE)
 
 
@@ -325,6 +328,8 @@ TABLE: Final[dict[str, Control]] = {
     "assets.settle": Control(DutyKind.ROUTINE, _bank_cash, (CUSTODIAN,)),
     "assets.draw": Control(DutyKind.ROUTINE, _move_cash, (CASHIER,)),
     "assets.attest": _alone(CUSTODIAN),
+    "assets.freeze": Control(DutyKind.ROUTINE, describe_freeze),
+    "assets.lift_freeze": Control(DutyKind.RESOLUTION, describe_lifting),
     "assets.set_cashier": Control(DutyKind.APPOINTMENT, _set_cashier, (BOARD,)),
     "treasury.approve": Control(DutyKind.PAYMENT, _approve_payment, (TREASURER,)),
     "treasury.approve_booking": Control(DutyKind.JOURNAL_ENTRY, _approve_booking, (TREASURER,)),

@@ -8,6 +8,7 @@ from protocol.contracts.acts import Act, Control, DutyKind
 from protocol.contracts.audit.readers import list_holding
 from protocol.contracts.auth import REGISTRAR
 from protocol.contracts.controls.officers import Officers
+from protocol.contracts.controls_rules import ControlsRules
 from protocol.contracts.directory.entries import (
     FileChanged,
     find_entry,
@@ -46,8 +47,10 @@ def _describe_routine(*_: object) -> Act:
     return Act(DutyKind.ROUTINE)
 
 
-def _describe_edit(_ctx: Context, account: Address, *_: Value) -> Act:
-    """Let a registrar edit alone, except their own record."""
+def _describe_edit(ctx: Context, account: Address, *_: Value) -> Act:
+    """Judge it as a change of contact details. Before that rule, a registrar edited others' records alone."""
+    if ControlsRules.of(ctx).checked_records:
+        return _describe_contacts(ctx, account)
     return Act(DutyKind.ROUTINE, (account,), checkers=(REGISTRAR,))
 
 

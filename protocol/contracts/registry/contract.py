@@ -111,3 +111,5 @@ VERSION_2: Final = replace(
     events=(*CONTRACT.events, records.Adopted.TYPE),
     errors=RegistryError.types(),
 )
+
+VERSION_3: Final = replace(VERSION_2, version=3)

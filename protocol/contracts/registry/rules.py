@@ -13,3 +13,9 @@ class RegistryRules(RuleSet, contract=4):
     prompt_modules = since(
         2, "A module that had to wait begins as soon as enough validators have it.", for_members=False
     )
+
+    least_versions = since(
+        3,
+        "An upgrade means at least that version, so a decision of the board cannot void the members' vote on "
+        "the same upgrade.",
+    )

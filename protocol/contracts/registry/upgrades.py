@@ -74,7 +74,37 @@ def upgrade(
             note_members(ctx.view, contract)
         elif ADOPTIONS.get(ctx.view, ADOPTIONS.key(contract)) is not None:
             fail(RegistryError.FOR_MEMBERS, "registry.decided_by_members")
+    if RegistryRules.of(ctx).least_versions and _is_reached(ctx, contract, version, fingerprint):
+        return ctx.environment.height
     return decide(ctx, contract, version, fingerprint, package, first_height)
+
+
+def _is_reached(ctx: Context, contract: int, version: int, fingerprint: Hash32) -> bool:
+    """Return whether a version or a later one runs. Other code under the same number is not that version."""
+    last, running = RUNNING.get(ctx.view, RUNNING.key(contract)), ctx.registry.by_id.get(contract)
+    runs = dict(get_versions(ctx.view)).get(contract, RETIRED if running is None else running.version)
+    if version == RETIRED:
+        return runs == RETIRED and last is not None
+    return runs > version or (runs == version and (last is None or last.fingerprint == fingerprint))
+
+
+def _merge_pending(
+    ctx: Context, contract: int, pending: PendingUpgrade, version: int, fingerprint: Hash32
+) -> bool:
+    """Return whether the upgrade that waits already does what is asked. Otherwise a vote takes its place.
+
+    The board's never stands in for a vote, since the board could cancel it or may have set a distant height.
+    """
+    row, is_vote = pending.upgrade, is_by_members(ctx)
+    is_same = (row.version, row.fingerprint) == (version, fingerprint)
+    if (is_same or RETIRED < version < row.version) and (pending.by_members or not is_vote):
+        return True
+    if not is_vote:
+        fail(RegistryError.UPGRADE_PENDING, "registry.one_upgrade_a_contract", None, row.version)
+    if not is_same:  # What validators have declared for the same code stays valid.
+        _clear(ctx.view, contract)
+        ctx.emit(UpgradeCancelled(contract, row.version))
+    return False
 
 
 def note_members(view: View, contract: int, calling_type: int | None = None) -> None:
@@ -95,8 +125,10 @@ def decide(
     else:
         _check_newer(view, contract, running, version, fingerprint)
     pending = UPGRADES.get(view, UPGRADES.key(contract))
-    if pending is not None:
+    if pending is not None and not RegistryRules.of(ctx).least_versions:
         fail(RegistryError.UPGRADE_PENDING, "registry.one_upgrade_a_contract", None, pending.upgrade.version)
+    if pending is not None and _merge_pending(ctx, contract, pending, version, fingerprint):
+        return pending.upgrade.first_height
     count = len({number for number, _ in get_versions(view)} | {_of(key) for key, _ in UPGRADES.scan(view)})
     if count >= UPGRADES_MAX:
         fail(Code.LIMIT, "registry.upgrades", UPGRADES_MAX, count + 1)

@@ -1,7 +1,7 @@
 """The reversal of a cash deposit."""
 
 from protocol.contracts.acts import Act, Control, DutyKind, is_gated
-from protocol.contracts.allocation import reverse_allocation
+from protocol.contracts.allocation import describe_reclaim, reverse_allocation
 from protocol.contracts.assets.deposits import CASHIER, compute_ref, void
 from protocol.contracts.assets.receipts import RECEIPTS, Receipt, ReceiptId, ReceiptNumber, ReceiptState
 from protocol.contracts.ledger.chart import PostingCode
@@ -40,9 +40,12 @@ class Reversed(EventRecord):
 
 def _describe_reversal(ctx: Context, teller: Address, asset: int, number: int, _reason: str) -> Act:
     """Name the teller as a party unless the request is their own, so that they never approve it."""
-    row = _get_receipt(ctx, ReceiptId(teller, asset, number))
+    receipt = ReceiptId(teller, asset, number)
+    row, split = _get_receipt(ctx, receipt), SPLITS.peek(ctx.view, receipt.key_in(SPLITS))
     parties = (row.member,) if teller in (ctx.actor, row.member) else (row.member, teller)
-    return Act(DutyKind.REVIEW, parties, row.amount, asset, checkers=(TREASURER,))
+    moves = () if split is None else split.moves
+    reclaim = describe_reclaim(receipt.key, row.member, asset, moves, row.amount, PostingCode.CASH_REVERSED)
+    return Act(DutyKind.REVIEW, parties, row.amount, asset, checkers=(TREASURER,), reclaim=reclaim)
 
 
 @method(

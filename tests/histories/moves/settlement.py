@@ -2,6 +2,7 @@
 
 from collections import Counter
 
+from protocol.contracts.controls.reversal_holds import REVERSAL_HOLDS
 from protocol.contracts.ledger.accounts import get_account
 from protocol.contracts.lending.own_savings import OWN_SAVINGS
 from protocol.contracts.lending.records import LOANS, LoanStatus
@@ -18,13 +19,16 @@ moves = Moves("settlement", weight=0.7)
 
 
 @moves.invariant
-def check_locks_belong_to_guarantees_and_running_loans(world):
+def check_locks_belong_to_guarantees_running_loans_and_reversals(world):
     locked, loans = Counter(), world.rows(LOANS)
     for guarantee in world.rows(GUARANTEE).values():
         locked[guarantee.account] += guarantee.held
     for key, own in world.rows(OWN_SAVINGS).items():
         assert not own.parts or loans[key].status == LoanStatus.ACTIVE, key
         locked.update({part.account: part.amount for part in own.parts})
+    for reversal in world.rows(REVERSAL_HOLDS).values():
+        for lock in reversal.locks:
+            locked[lock.account] += lock.amount
     assert +locked == {number: row.locked for (number,), row in world.rows(ACCOUNTS).items() if row.locked}
 
 

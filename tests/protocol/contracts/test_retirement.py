@@ -141,7 +141,7 @@ def test_added_used_taken_out_and_read(world: World, install: Callable[..., None
         _one(world, jar.count())
     assert refused.value.code == Code.UNKNOWN_METHOD
     assert world.ask("jar", "show") == 2, "its records can be read"
-    assert _decide(world, RETIRED).code == RegistryError.NOT_A_PLUGIN
+    assert _decide(world, RETIRED).is_ok and world.ask("registry", "upgrades") == ()
     install()
     assert list_missing_versions(world.state) == (), "nobody needs it any more"
     world.run()

@@ -214,11 +214,11 @@ def test_its_height_can_be_chosen(world: World, ahead: int, code: int) -> None:
 
 def test_what_is_refused(world: World) -> None:
     assert _upgrade(world, by=BOB).code == Code.ROLE
-    assert _upgrade(world, version=1).code == RegistryError.SAME_VERSION
+    assert _upgrade(world, version=1).is_ok and world.ask("registry", "upgrades") == ()
     assert _one(world, calls.registry.cancel_upgrade(COUNTER)).code == RegistryError.NO_UPGRADE
     assert _installed(world).code == RegistryError.NO_UPGRADE
     assert _upgrade(world).is_ok
-    assert _upgrade(world).code == RegistryError.UPGRADE_PENDING
+    assert _upgrade(world, version=3).code == RegistryError.UPGRADE_PENDING
     assert _installed(world, who=BOB).code == RegistryError.NO_VALIDATOR
     assert _installed(world, version=3).code == RegistryError.NO_UPGRADE
     assert _installed(world, print_=bytes(32)).code == RegistryError.NO_UPGRADE

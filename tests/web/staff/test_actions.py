@@ -213,8 +213,8 @@ def test_an_officer_signs_alone_and_mistakes_and_failures_are_shown_first(office
     assert "Review and confirm" not in officer.text()
 
 
-def test_a_director_is_told_which_proposal_an_upgrade_would_void(office):
-    proposal = office.town.json("d0", "-y network upgrade circles --vote")["results"][0]
+def test_a_director_may_decide_an_upgrade_that_is_before_the_members(office):
+    office.town.ok("d0", "-y network upgrade circles --vote")
     (circles,) = [one for one in MODULES if one.name == "circles"]
     values = {
         "contract": circles.id,
@@ -225,5 +225,4 @@ def test_a_director_is_told_which_proposal_an_upgrade_would_void(office):
     director = office.laptop("director", "actions")
     director.call("staff/actions/form", "(m, values) => m.openForm('registry.upgrade', values)", values)
     director.click("Review")
-    director.see(f"This would void proposal {proposal}", "withdrawn before voting opens")
-    assert "Review and confirm" not in director.text()
+    director.see("Review and confirm")

@@ -127,7 +127,7 @@ def list_examples(coop, made, who):
         "lending.waive": (made.loan, False, 1),
         "lending.write_off": (made.loan, DOC),
         "members.apply": (1, puppet, DOC, None),
-        "members.attest_kyc": (number[member], 1, 1 << 30, DOC, DOC),
+        "members.attest_kyc": (made.applied, 1, 1 << 30, DOC, DOC),
         "members.certify": (number[member], DOC, coop.time + DAY),
         "members.decline": (made.applied,),
         "members.grant_role": (puppet, "registrar", 0),

@@ -38,6 +38,11 @@ RULES: Final = {
     "stopped": _(
         "{actual} is suspended from duty. A resolution of the board can lift the stop: coop officers lift"
     ),
+    "unconfirmed_keys": _("the keys with which {actual} signs have not been confirmed for this office."),
+    "only_keys": _("{actual} would depend on an activation letter, a role or another account to sign."),
+    "shared_key": _("{actual} would share a key with {limit}, who is an officer too."),
+    "keys_changed": _("{actual} no longer has the keys on which this request was based."),
+    "own_keys": _("only the officer {limit} can request new keys for that account."),
     "founder": _(
         "{actual} does not sign for the founding board, or the founders have handed over to the directors."
     ),

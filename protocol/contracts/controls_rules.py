@@ -62,6 +62,15 @@ class ControlsRules(RuleSet, contract=52):
 
     # --- officers' keys
 
+    confirmed_keys = since(
+        2,
+        "An office belongs to confirmed keys. Officers keep their present keys, and two other officers "
+        "approve any change. Whoever gets other keys in another way is suspended from duty until they go "
+        "back, or until the board or the members confirm the new ones.",
+        "A candidate needs a key of their own, and taking office ends the activation letter.",
+        "A single founder can decide for the board with their own keys.",
+    )
+
     # --- two operators
 
     TRANSITIONS = (

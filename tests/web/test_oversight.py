@@ -3,10 +3,10 @@
 import pytest
 
 from node.gateway.page_files import Site
-from protocol.contracts.policies import LeafTag
 from tests.node.cli.member.founded_shell import found, open_town
 from tests.protocol.founded import DAY, DOC, c
 from tests.protocol.ledger_world import person
+from tests.protocol.officer_keys import any_of, set_keys
 from tests.web.looking import look_at, need_axe
 from tests.web.staff.counter_steps import enter_back_office, post, set_value
 from tests.web.staff.inspection import inspect
@@ -30,8 +30,7 @@ def let_in(town, device, name):
     device.click("Use this device")
     device.see("coop device add")
     keys = (person(name).key, bytes.fromhex(device.text(".ref").rpartition("0x")[2]))
-    policy = (1, tuple((LeafTag.KEY, key, 1) for key in keys))
-    town.coop.do(person(name), c("auth.set_policy", person(name), policy))
+    set_keys(town.coop, person(name), any_of(*keys))
     device.reload()
     device.see(f"Hello, {name}")
     return device

@@ -86,7 +86,13 @@ _USUALLY_OFF: Final = ("carry", "deficit")
 """Flags that a description mentions only when they are set."""
 
 EXCEPTIONS: Final[dict[str, tuple[str, ...]]] = {
-    "devices": ("auth.set_policy", "auth.rotate", "recovery.attest"),
+    "devices": (
+        "auth.set_policy",
+        "auth.rotate",
+        "controls.change_keys",
+        "controls.confirm_keys",
+        "recovery.attest",
+    ),
     "onboarding": (
         "directory.add_record",
         "directory.attach",

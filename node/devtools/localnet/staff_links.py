@@ -2,6 +2,7 @@
 
 import hashlib
 from contextlib import closing
+from dataclasses import replace
 from typing import Final, NamedTuple
 
 from cryptography.hazmat.primitives.asymmetric import ec
@@ -9,17 +10,23 @@ from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption,
 
 from node.client.arguments import read_plain
 from node.client.json_values import to_hex
+from node.client.officer_keys import fetch_officer_keys
 from node.client.rpc import RpcClient
-from node.client.transactions import build_transaction, read_clock, send, sign_transaction
+from node.client.transactions import build_transaction, read_clock, send
 from node.devtools.localnet.cluster import LocalNet
 from node.devtools.localnet.demo_bank import CLERK
 from node.devtools.localnet.demo_coop import BOARD, CREDIT, SUPERVISOR, TREASURERS
-from node.devtools.localnet.demo_genesis import demo_address, demo_key
+from node.devtools.localnet.demo_genesis import BOARD as FOUNDERS
+from node.devtools.localnet.demo_genesis import board_policy, demo_address, demo_key
 from protocol import p256
 from protocol.addresses import HRP_TEST, format_address
+from protocol.chain.transaction import SignedTransaction, assemble, compute_tx_id, make_signature
+from protocol.codec import Value
 from protocol.contracts import auth
-from protocol.contracts.policies import LeafTag
+from protocol.contracts.controls.keys import change_keys
+from protocol.contracts.policies import LeafTag, compute_address
 from protocol.crypto import public_key_of
+from protocol.vm.program import acted_by
 
 _VILLAGE: Final = (
     ("cashier", "till"),
@@ -35,7 +42,7 @@ _VILLAGE: Final = (
     ("auditor", "audit"),
 )
 """Two of those who approve each other's work. The treasurers are directors too."""
-_GAS: Final = 50_000
+_GAS: Final = 100_000
 _WAIT_MS: Final = 30_000
 
 
@@ -75,7 +82,26 @@ def _add_key(net: LocalNet, client: RpcClient, name: str, key: bytes) -> None:
     first = (LeafTag.KEY, public_key_of(demo_key(name)), 1)
     leaves = [first] if policy is None else list(map(read_plain, policy[1]))
     if leaf not in leaves:
-        call = auth.set_policy.instruction(own, (1, (*leaves, leaf)))
-        tx = build_transaction(net.genesis, own, (call,), _GAS, read_clock(client, net.genesis))
-        receipt = send(client, sign_transaction(net.genesis, tx, demo_key(name)), _WAIT_MS)
+        receipt = send(client, _sign_change(net, client, name, (1, (*leaves, leaf))), _WAIT_MS)
         assert receipt["ok"], receipt["reason"]
+
+
+def _sign_change(net: LocalNet, client: RpcClient, name: str, policy: Value) -> SignedTransaction:
+    """Sign an officer's change of keys, together with those who must confirm it."""
+    own, board = demo_address(name), compute_address(board_policy())
+    signers, call = {own: [name]}, auth.set_policy.instruction(own, policy)
+    if fetch_officer_keys(client, format_address(own, HRP_TEST)):
+        call = change_keys.instruction(own, policy)
+        directors = {demo_address(one): [one] for one in BOARD[:3]}
+        signers |= directors if net.state.scenario == "village" else {board: list(FOUNDERS)}
+    actors, genesis = tuple(sorted(signers)), net.genesis
+    tx = build_transaction(
+        genesis, own, (acted_by(actors.index(own), call),), _GAS, read_clock(client, genesis)
+    )
+    tx = replace(tx, actors=actors, payer=actors.index(own))
+    tx_id = compute_tx_id(tx.encode(), genesis.compute_hash())
+    signatures = [
+        make_signature(demo_key(one), tx_id, at) for at, actor in enumerate(actors) for one in signers[actor]
+    ]
+    reveals = ((actors.index(board), board_policy()),) if board in actors else ()
+    return assemble(tx, genesis.compute_hash(), tuple(signatures), reveals)

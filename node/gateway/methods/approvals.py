@@ -115,7 +115,7 @@ async def list_officers(call: Call, params: NoParams) -> NamedOfficers:
     with call.view() as view:
         officers = Officers(view)
         roles = {account: sorted(set(held)) for account, held in officers.roles.items()}
-        for founder in officers.founders:
+        for founder in officers.list_founders():
             roles.setdefault(founder, []).insert(0, "founder")
         return NamedOfficers(
             [NamedOfficer(call.name(one), find_by_account(view, one), held) for one, held in roles.items()]

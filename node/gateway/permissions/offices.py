@@ -43,7 +43,7 @@ def list_offices(call: Call, view: View, account: Address) -> list[str]:
     """List the offices of an account. The founders count as the board until they hand over."""
     officers = Officers(view)
     held = list(officers.roles.get(account, ()))
-    if account in officers.founders or officers.is_founding(account):
+    if account in officers.list_founders() or officers.is_founding(account):
         held.insert(0, BOARD)
     if held and any(product.terms.committee in held for _, product in PRODUCTS.scan(view)):
         held.append(COMMITTEE)

@@ -12,6 +12,9 @@ from protocol.contracts.controls import (
     freezes,
     imprest,
     imprest_queries,
+    key_queries,
+    key_records,
+    keys,
     persons,
     queries,
     records,
@@ -21,7 +24,7 @@ from protocol.contracts.controls import (
 )
 from protocol.contracts.controls.errors import ApprovalError, ControlsError
 from protocol.contracts.controls.guard import guard
-from protocol.contracts.restrictions import MARKS, STOPS
+from protocol.contracts.restrictions import CONFIRMED_KEYS, MARKS, STOPS, KeysRestored
 from protocol.vm.contract import Contract
 from protocol.vm.events import event_types
 
@@ -111,6 +114,9 @@ VERSION_2: Final = replace(
         records.ITEM_REQUESTS,
         records.VOTES_AGAINST,
         records.MEMBERSHIPS,
+        CONFIRMED_KEYS,
+        key_records.KEY_CHANGES,
+        key_records.NAMED_KEYS,
         reversal_holds.REVERSAL_HOLDS,
         freezes.VOTED_FREEZES,
     ),
@@ -120,6 +126,8 @@ VERSION_2: Final = replace(
         imprest.review,
         declining.decline,
         persons.link_membership,
+        keys.change_keys,
+        keys.confirm_keys,
     ),
     queries=(
         *CONTRACT.queries,
@@ -128,6 +136,8 @@ VERSION_2: Final = replace(
         imprest_queries.query_last_review,
         queries.query_votes_against,
         queries.query_membership,
+        key_queries.query_keys,
+        key_queries.query_all_keys,
     ),
     events=(
         *CONTRACT.events,
@@ -135,10 +145,14 @@ VERSION_2: Final = replace(
         events.Reviewed.TYPE,
         events.Declined.TYPE,
         events.MembershipLinked.TYPE,
+        KeysRestored.TYPE,
+        key_records.KeysConfirmed.TYPE,
+        key_records.KeysUnconfirmed.TYPE,
     ),
     errors=(
         *CONTRACT.errors,
         *ApprovalError.types(),
+        *key_records.OfficerKeyError.types(),
         *reversal_holds.ReversalError.types(),
     ),
     guard=partial(guard, 2),

@@ -47,6 +47,7 @@ class Attempt:
         waited: seconds for which the request has had enough approvals.
         is_for_board: it runs as the founding account, so every call needs a resolution.
         wait: the longest waiting period that is not over, in seconds.
+        number: of the request; 0 in a trial.
         reclaims: what its reversals take back, which the queue holds while the request waits.
     """
 
@@ -55,6 +56,7 @@ class Attempt:
     is_for_board: bool
     needs: list[Need] = field(default_factory=list)
     wait: int = 0
+    number: int = 0
     reclaims: list[Reclaim] = field(default_factory=list)
 
 
@@ -132,6 +134,9 @@ class _Decision:
         given = [
             one for one in self._list_signatures() if one not in act.parties and not is_stopped(ctx.view, one)
         ]
+        sole = self.officers.find_sole()
+        if self.is_for_board and sole and sole in self._list_signatures() and not is_stopped(ctx.view, sole):
+            given.append(maker)  # A single founder's confirmed keys sign for the founding account.
         self.signers = drop_repeated_persons(ctx.view, given)
 
     def _list_checkers(self, step: int) -> list[Address]:
@@ -175,6 +180,10 @@ class _Decision:
     def _is_resolution(self, signers: Sequence[Address]) -> bool:
         """Return whether some signatures pass the call as a resolution of the board."""
         act = self.act
+        if act.duty == DutyKind.KEY_CHANGE and len(set(signers)) < Step.THREE <= len(
+            self._list_checkers(Step.THREE)
+        ):
+            return False  # Two others compare the verification code, unless the co-op has no two others.
         return act.countersigner is None and not self.officers.count_missing_votes(signers, act.parties)
 
     def _is_waived(self) -> bool:

@@ -9,17 +9,18 @@ from protocol.contracts.acts import Act, Control, DutyKind
 from protocol.contracts.controls.cash_deposits import COMPLETIONS
 from protocol.contracts.controls.errors import ControlsError
 from protocol.contracts.controls.gate import judge
+from protocol.contracts.controls.key_watch import watch_keys
 from protocol.contracts.controls.officers import Officers
 from protocol.contracts.controls.roles import BOOKKEEPER, MANAGER, PREPARERS, SECOND_OFFICERS
 from protocol.contracts.controls.safeguards import AFTER, BEFORE
+from protocol.contracts.controls.stops import check_on_duty
 from protocol.contracts.controls.table import TABLE
 from protocol.contracts.controls.treasury_calls import REPLACED
 from protocol.contracts.controls_rules import ControlsRules
 from protocol.contracts.members.records import BOARD, MEMBER, find_member
 from protocol.contracts.registry.records import COUNCIL
-from protocol.contracts.restrictions import is_stopped
 from protocol.types import Address
-from protocol.vm.context import Context, check_capability, fail
+from protocol.vm.context import Context, check_capability
 from protocol.vm.contract import Contract, Method, Role, Signed
 from protocol.vm.kinds import ADDRESS
 
@@ -68,7 +69,7 @@ def guard(version: int, contract: Contract, method: Method) -> Method:
     rules, name = ControlsRules.at(version), _name(contract, method)
     if rules.one_queue and name in REPLACED:
         return replace(method, run=REPLACED[name])
-    gated = _gate(contract, method)
+    gated = _gate(contract, watch_keys(name, method) if rules.confirmed_keys else method)
     added = list_added_roles(contract, method) if rules.imprest_limits and name not in REPLACED else ()
     if not added:
         return gated
@@ -105,8 +106,7 @@ def _gate(contract: Contract, method: Method) -> Method:
         if describe is not None and maker is not None and ctx.environment.system is None:
             act = describe(ctx, *arguments)
             if act is not None:
-                if is_stopped(ctx.view, maker):
-                    fail(ControlsError.STOPPED, "controls.stopped", None, maker)
+                check_on_duty(ctx.view, maker)
                 if name in COMPLETIONS and ControlsRules.of(ctx).checked_deposits:
                     act = COMPLETIONS[name](ctx, act, *arguments)
                 refusal = judge(ctx, maker, act)

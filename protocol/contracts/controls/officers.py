@@ -29,6 +29,7 @@ from protocol.contracts.multisig.records import RULES
 from protocol.contracts.policies import AccountLeaf, KeyLeaf, Policy, RoleLeaf
 from protocol.contracts.registry.records import COUNCIL
 from protocol.contracts.restrictions import STOPS, find_account_of_key, is_stopped
+from protocol.contracts.stored_policies import peek_policy
 from protocol.types import Address
 from protocol.vm.records import replace
 from protocol.vm.view import View
@@ -143,6 +144,16 @@ class Officers:
     def is_elected(self, account: Address) -> bool:
         """Return whether an account is that of a director, a supervisor or a founder."""
         return account in self.founders or any(role in ELECTED for role in self.roles.get(account, ()))
+
+    def find_sole(self) -> Address | None:
+        """Return the single founder, as long as the founding account has only the key that she gave it."""
+        is_unchanged = len(self.founding) == 1 and peek_policy(self._view, self.founding[0].address) is None
+        return self.state.sole if self.rules.confirmed_keys and is_unchanged else None
+
+    def list_founders(self) -> list[Address]:
+        """List who can file a request as the founding board, which includes a single founder."""
+        sole = self.find_sole()
+        return self.founders if sole is None else [sole]
 
     def is_waived(self, maker: Address, checkers: Sequence[str]) -> bool:
         """Return whether the maker is the single founder, and nobody else could check the call."""

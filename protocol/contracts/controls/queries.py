@@ -135,7 +135,7 @@ def query_board(ctx: QueryContext) -> BoardAnswer:
         officers.state.is_handed_over,
         tuple(officers.directors[:QUERY_ITEMS_MAX]),
         None if founding is None else founding.address,
-        tuple(officers.founders[:QUERY_ITEMS_MAX]),
+        tuple(officers.list_founders()[:QUERY_ITEMS_MAX]),
         0 if founding is None else founding.threshold,
         officers.state.sole,
     )

@@ -4,10 +4,18 @@ from typing import Annotated, Final
 
 from protocol import codec, crypto
 from protocol.contracts import sched
-from protocol.contracts.acts import Step
+from protocol.contracts.acts import DutyKind, Step
 from protocol.contracts.controls.duties import get_duty
 from protocol.contracts.controls.errors import ControlsError
-from protocol.contracts.controls.events import Approved, Executed, Expired, Pending, Rejected, Requested
+from protocol.contracts.controls.events import (
+    Approved,
+    Executed,
+    Expired,
+    Pending,
+    Rejected,
+    Requested,
+    Waived,
+)
 from protocol.contracts.controls.gate import Attempt
 from protocol.contracts.controls.officers import Officers
 from protocol.contracts.controls.records import (
@@ -27,9 +35,9 @@ from protocol.contracts.controls.records import (
 )
 from protocol.contracts.controls.reversal_holds import free_holds, place_holds
 from protocol.contracts.controls.roles import SUPERVISORS
+from protocol.contracts.controls.stops import check_on_duty
 from protocol.contracts.controls.treasury_items import TreasuryItem, find_item
 from protocol.contracts.controls_rules import ControlsRules
-from protocol.contracts.restrictions import is_stopped
 from protocol.contracts.stored import ProgramBytes, delete_program, load_program, read_template, save_program
 from protocol.errors import CallFailed, Code
 from protocol.money import SECONDS_PER_DAY
@@ -72,7 +80,10 @@ def request(
     """
     view, officers = ctx.view, Officers(ctx.view)
     maker = account = get_signer(ctx, officers)
-    if as_founding_board:
+    if as_founding_board and maker == officers.find_sole():
+        account = officers.founding[0].address
+        ctx.emit(Waived(maker, DutyKind.RESOLUTION))
+    elif as_founding_board:
         accounts = [
             one.address for one in officers.founding if maker in one.weights and maker in officers.founders
         ]
@@ -228,10 +239,11 @@ def summarise_needs(needs: list[Need]) -> tuple[int, int, tuple[Address, ...]]:
 def get_signer(ctx: Context, officers: Officers) -> Address:
     """Return the caller, who must be an officer on duty."""
     signer = ctx.actor
-    if signer is None or not (signer in officers.list_persons() or officers.is_founding(signer)):
+    if signer is None or not (
+        signer in (*officers.list_persons(), officers.find_sole()) or officers.is_founding(signer)
+    ):
         fail(Code.ROLE, "controls.officer", None, signer)
-    if is_stopped(ctx.view, signer):
-        fail(ControlsError.STOPPED, "controls.stopped", None, signer)
+    check_on_duty(ctx.view, signer)
     return signer
 
 
@@ -290,7 +302,9 @@ def _attempt(ctx: Context, number: int, row: Request) -> tuple[Outcome, Attempt]
         fail(Code.LIMIT, "vm.nesting", PROGRAM_NESTING_MAX, outer.nesting + 1)
     REQUESTS.delete(view, REQUESTS.key(number))  # so that its own calls cannot run it a second time
     waited = outer.time - row.signed_at if row.signed_at else 0
-    attempt = Attempt((row.maker, *row.approvals), waited, is_for_board=row.account != row.maker)
+    attempt = Attempt(
+        (row.maker, *row.approvals), waited, is_for_board=row.account != row.maker, number=number
+    )
     inner = outer.enter(crypto.sha256(codec.encode(("request", number))), (row.account,), waited=row.waited)
     inner.attempt, inner.job = attempt, None  # its calls may schedule jobs, as they could in a transaction
     mark, touched = view.mark(), dict(view.touched)

@@ -9,12 +9,13 @@ from typing import Annotated, Final
 from protocol.contracts import auth, sched
 from protocol.contracts.controls.errors import ControlsError
 from protocol.contracts.controls.events import Marked, StopEnded, Stopped
+from protocol.contracts.controls.key_records import OfficerKeyError
 from protocol.contracts.controls.officers import Officers
 from protocol.contracts.controls.records import ID
 from protocol.contracts.controls.roles import SUPERVISORS
 from protocol.contracts.members.records import BOARD
 from protocol.contracts.members.roles import revoke_role
-from protocol.contracts.restrictions import MARKS, STOPS, Mark, Stop
+from protocol.contracts.restrictions import MARKS, STOPS, Mark, Stop, has_unconfirmed_keys
 from protocol.errors import Code
 from protocol.money import SECONDS_PER_DAY
 from protocol.types import Address
@@ -22,6 +23,7 @@ from protocol.vm.context import Context, fail
 from protocol.vm.contract import GOV, Role, System
 from protocol.vm.declare import method
 from protocol.vm.values import Time
+from protocol.vm.view import View
 
 STOP_SECONDS: Final = 14 * SECONDS_PER_DAY
 """Long enough for a recall, which takes eleven days."""
@@ -87,6 +89,14 @@ def mark(ctx: Context, account: Address) -> bool:
         fail(ControlsError.TERMS, "controls.first_key", None, account)
     put_mark(ctx, account)
     return True
+
+
+def check_on_duty(view: View, officer: Address) -> None:
+    """Refuse an officer who is suspended from duty, or whose keys are not confirmed."""
+    if view.get(STOPS.key(officer)) is not None:
+        fail(ControlsError.STOPPED, "controls.stopped", None, officer)
+    if has_unconfirmed_keys(view, officer):
+        fail(OfficerKeyError.UNCONFIRMED, "controls.unconfirmed_keys", None, officer)
 
 
 def put_stop(ctx: Context, officer: Address, until: int) -> int:

@@ -2,12 +2,12 @@
 
 from protocol.contracts.acts import Act
 from protocol.contracts.controls import requests
-from protocol.contracts.controls.errors import ControlsError
 from protocol.contracts.controls.events import Rejected
 from protocol.contracts.controls.gate import Attempt, judge
 from protocol.contracts.controls.officers import Officers
 from protocol.contracts.controls.records import ID, Need
 from protocol.contracts.controls.roles import SECOND_OFFICERS
+from protocol.contracts.controls.stops import check_on_duty
 from protocol.contracts.controls.treasury_items import TreasuryItem, describe_item
 from protocol.contracts.restrictions import is_stopped
 from protocol.contracts.treasury.errors import TreasuryError
@@ -47,8 +47,7 @@ def sign_item(ctx: Context, item: TreasuryItem) -> int:
         if actor in act.parties and officers.may_prepare(actor):
             fail(TreasuryError.SECOND_PERSON, "treasury.second_person", None, actor)
         fail(Code.ROLE, "treasury.approver", TREASURER, actor)
-    if is_stopped(view, actor):
-        fail(ControlsError.STOPPED, "controls.stopped", None, actor)
+    check_on_duty(view, actor)
     if row.state != PaymentState.REQUESTED:
         return 0
     others = [

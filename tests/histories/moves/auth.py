@@ -22,6 +22,8 @@ def change_key(history):
     method = history.pick("auth.rotate", "auth.set_policy")
     if history.call(method, address=address, public_key=key, policy=single_key_policy(key)):
         history.people[address] = Person(key, address)
+        if history.has_method("controls.confirm_keys") and history.coop.ask("controls", "keys", address):
+            history.call("controls.confirm_keys", officer=address, policy=single_key_policy(key))
 
 
 @moves.add("grant_role", "revoke_role", weight=0.3)

@@ -6,6 +6,8 @@ from tests.histories.declare import Moves
 from tests.histories.values import OFFICES
 from tests.protocol.contracts.controls.test_queue_histories import check_queue
 from tests.protocol.founded import DAY
+from tests.protocol.ledger_world import person
+from tests.protocol.officer_keys import any_of
 
 moves = Moves("controls")
 moves.add_drawn("mark", "accept_pair", "set_sole", weight=0.1)
@@ -37,6 +39,19 @@ def stop_an_officer(history):
     history.call("controls.stop", officer=officer, is_permanent=history.chance(0.2))
     yield history.pick(1, 40) * DAY
     history.call("controls.lift", officer=officer)
+
+
+@moves.add("change_keys", "confirm_keys", weight=0.3)
+def change_officers_keys(history):
+    officer = history.officer(history.pick(*OFFICES, "board"))
+    if officer not in history.people:
+        return
+    policy = any_of(history.people[officer], person(f"spare {history.coop.height}"))
+    if history.chance(0.5):
+        history.call("controls.change_keys", by=officer, officer=officer, policy=policy)
+    else:
+        history.call("auth.set_policy", by=officer, address=officer, policy=policy)
+        history.call("controls.confirm_keys", officer=officer, policy=policy)
 
 
 @moves.add("set_limits", "reset_limits", weight=0.2)

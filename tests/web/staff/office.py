@@ -10,11 +10,10 @@ from unittest.mock import patch
 import uvicorn
 
 from node.gateway.app import configure_server
-from protocol.contracts.policies import LeafTag
 from tests.cluster.real_cluster import wait_until
 from tests.node.staffed_office import PEOPLE, who
-from tests.protocol.founded import c
 from tests.protocol.ledger_world import person
+from tests.protocol.officer_keys import any_of, set_keys
 from tests.web.browser import Device
 
 LAPTOP = (1366, 768)
@@ -105,8 +104,7 @@ class Office:
         device.see("Verification code")
         key = device.run("document.querySelector('.ref').textContent").rpartition("0x")[2]
         owner = self.who(handle)
-        leaves = tuple((LeafTag.KEY, one, 1) for one in (owner.key, bytes.fromhex(key)))
-        self.coop.do(owner, c("auth.set_policy", owner, (1, leaves)))
+        set_keys(self.coop, owner, any_of(owner, bytes.fromhex(key)))
 
     def member_page(self, handle, device):
         """Sign a member in to the members' page on a device of the fixture `phone`."""

@@ -91,6 +91,7 @@ ALONE = {
 WITHOUT_EXAMPLE = {
     "assets.confirm_attestation": "the auditor only lets cash-in resume",
     "assets.freeze": "the compliance officer moves no money",
+    "controls.change_keys": "it takes three officers, which test_confirmed_keys.py shows",
     "credit.answer": "the assessor changes a score, within the product's limit of automatic loans",
     "credit.attest": "as credit.answer",
     "directory.attach": "any officer files a note, which the tests of the directory try for each",

@@ -60,10 +60,10 @@ def found_coop(stage: Stage) -> None:
         type_as(stage, handle, f"connect https://north.{DOMAIN}")
 
 
-def type_as(stage: Stage, handle: str, line: str) -> None:
-    """Type a command of `coop` on a founder's own computer."""
+def type_as(stage: Stage, handle: str, line: str) -> str:
+    """Type a command of `coop` on a founder's own computer; returns its output."""
     with shifted_clock(datetime.fromtimestamp(stage.now)):
-        type_coop(stage, handle, line)
+        return type_coop(stage, handle, line)
 
 
 def load_books(stage: Stage, members: int) -> list[str]:

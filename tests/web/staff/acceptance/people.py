@@ -101,7 +101,9 @@ class People:
         device.click("Create the key")
         device.see("Verification code")
         key = device.run("document.querySelector('.ref').textContent").rpartition(" ")[2]
-        founding.type_as(self.stage, handle, f"device add {key}")
+        filed = founding.type_as(self.stage, handle, f"device add {key}")
+        for director in [one for one in founding.DIRECTORS if one != handle][:2]:
+            founding.type_as(self.stage, director, re.search(r"approvals approve \d+", filed)[0])
         device.put_away()
 
     def _make_device(self, who):

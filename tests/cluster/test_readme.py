@@ -44,6 +44,7 @@ def _found(founder: Typist) -> None:
         "Decimal places [2]: ": "",
         "Time zone [Africa/Nairobi]: ": "",
         "Price of one share, KES [500]: ": "",
+        **{f"{name} limit, KES": "" for name in ("Petty", "Counter", "Payment", "Till", "Review")},
         "Your name (one word)": "wema",
         "until others join the board): ": PASSPHRASE,
         "Repeat the passphrase: ": PASSPHRASE,

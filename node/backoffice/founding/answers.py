@@ -2,7 +2,7 @@
 
 import re
 import unicodedata
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from datetime import datetime, timedelta, timezone
 from typing import Any, Final
 
@@ -21,6 +21,7 @@ class Answers:
         price: of a share, as typed.
         ahead: of UTC, the co-op's calendar.
         chain: its short name.
+        limits: on officers, by name; those left out are the usual ones.
     """
 
     name: str
@@ -31,6 +32,7 @@ class Answers:
     ahead: timedelta
     price: str
     chain: str
+    limits: dict[str, str] = field(default_factory=dict)
 
     def to_table(self, now: datetime) -> dict[str, Any]:
         """Return them as `format_founding` takes them; the chain begins in this minute."""
@@ -41,6 +43,7 @@ class Answers:
             "begins": now.astimezone(timezone(self.ahead)).replace(second=0, microsecond=0),
             "currency": {"symbol": self.symbol, "decimals": self.decimals},
             "shares": {"price": self.price},
+            "limits": self.limits,
             "calendar": {"zone": self.zone},
         }
 

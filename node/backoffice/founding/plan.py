@@ -9,6 +9,7 @@ from datetime import datetime
 from typing import Any, Final
 
 from node.backoffice.founding import sections
+from node.backoffice.founding.limits import REPLACED_KEYS, find_least, say_least, write_money
 from node.backoffice.founding.problems import Fault
 from node.backoffice.founding.value_formats import Names, read_keys
 from node.backoffice.terms.context import KINDS, Coop, Currency
@@ -75,6 +76,7 @@ class Plan:
         offices: who holds each office from the beginning.
         parameters: values of the chain's parameters by name.
         controls: None in a form without internal control.
+        limits: the five limits on officers in minor units, by name; empty in a form without them.
         directory: the operators whose nodes hold the member directory.
         retention_days: for which the directory keeps a file after the membership has ended.
     """
@@ -98,6 +100,7 @@ class Plan:
     offices: dict[str, tuple[str, ...]]
     parameters: dict[str, int]
     controls: Controls | None
+    limits: dict[str, int]
     directory: tuple[str, ...]
     retention_days: int
 
@@ -146,10 +149,13 @@ def read_plan(file: TomlFile, faults: list[Fault]) -> Plan:
         offices=read_keys(file, faults, NO_COOP, offices, holders, sections.OFFICES),
         parameters=read(sections.PARAMETERS),
         controls=Controls(**read(sections.CONTROLS, coop)) if coop.has_controls else None,
+        limits=read(sections.LIMITS, coop) if coop.has_imprest else {},
         directory=directory.get("nodes") or (),
         retention_days=directory.get("retention_days", RETENTION_DAYS),
     )
     _check_people(plan, faults)
+    if plan.limits:
+        _check_limits(plan, faults)
     return plan
 
 
@@ -186,6 +192,23 @@ def _make_coop(file: TomlFile, faults: list[Fault], kind: str | None, money: dic
         except Unreadable:
             pass  # Said when the table itself is read.
     return Coop(coop.kind, coop.currencies, price)
+
+
+def _check_limits(plan: Plan, faults: list[Fault]) -> None:
+    """Find limits that are out of order, and keys of earlier forms that would say the same again."""
+    for name, minor in plan.limits.items():
+        if minor is not None and minor < (least := find_least(name, plan.limits)):
+            why = _(
+                "{title} is {table!r}; expected {wanted}",
+                title=f"limits.{name}",
+                table=write_money(minor, plan.coop),
+                wanted=say_least(least, plan.coop),
+            )
+            faults.append(Fault("found.amount", plan.file.locate("limits", name), why))
+    for section, keys in REPLACED_KEYS.items():
+        for key in sorted(keys.keys() & find_table(plan.file, [], section)):
+            why = _("{title} follows from [limits]; remove this line", title=f"{section}.{key}")
+            faults.append(Fault("found.key", plan.file.locate(section, key), why))
 
 
 def _check_people(plan: Plan, faults: list[Fault]) -> None:

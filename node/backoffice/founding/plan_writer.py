@@ -11,11 +11,12 @@ from pathlib import Path
 from typing import Any, Final
 
 from node.backoffice.founding import sections
+from node.backoffice.founding.limits import REPLACED_KEYS, complete_limits, list_converted
 from node.backoffice.founding.plan import CURRENCY_NUMBER, NO_COOP
 from node.backoffice.terms.charges import CHARGE
 from node.backoffice.terms.context import Coop, Currency
 from node.backoffice.terms.form import LIKE, Form, read_terms, write_terms
-from node.backoffice.terms.governance import CASHIER
+from node.backoffice.terms.governance import CASHIER, TIERS
 from node.backoffice.terms.notation import Money
 from node.backoffice.terms.templates import list_usual
 from node.backoffice.terms.toml_writer import COMMENT_COLUMN, format_table, format_value
@@ -69,6 +70,8 @@ def format_founding(said: dict[str, Any]) -> str:
         has_controls=sections.has_controls(version),
         versions=sections.VERSIONS_BY_FORM[version],
     )
+    if coop.has_imprest:
+        said = complete_limits(said, coop)
     parts = [HEADER, _format_own(sections.TOP, said, coop)]
     parts += [
         _format_own(section, said.get(section.name, {}), coop) for section in sections.list_own(version)
@@ -77,7 +80,8 @@ def format_founding(said: dict[str, Any]) -> str:
     parts.append("\n".join([f"[{sections.OFFICES}]", *[f"{n} = {_format(offices[n])}" for n in offices], ""]))
     for name, form in sections.list_tables(version).items():
         table = shares if name == "shares" else said.get(name, {})
-        parts.append(_format_terms(form, table, coop, f"[{name}]"))
+        replaced = tuple(REPLACED_KEYS.get(name, ())) if coop.has_imprest else ()
+        parts.append(_format_terms(form, table, coop, f"[{name}]", replaced))
     for name, form in sections.list_lists(version).items():
         usual = [{LIKE: template} for template in list_usual(form.name, kind, coop.has_controls)]
         # A co-op needs products, but an empty list of charges means what it says.
@@ -105,11 +109,18 @@ def _format_own(section: Form, said: dict[str, Any], coop: Coop) -> str:
     return "\n".join(lines) + "\n"
 
 
-def _format_terms(form: Form, said: dict[str, Any], coop: Coop, header: str) -> str:
-    """Write a table that a contract knows, without currency and cashier: they stand elsewhere."""
+def _format_terms(
+    form: Form, said: dict[str, Any], coop: Coop, header: str, replaced: tuple[str, ...] = ()
+) -> str:
+    """Write a table that a contract knows, without the keys that stand elsewhere in the file."""
+    if replaced and form is TIERS:
+        doc = "delay for a large payment that a members' vote has approved"
+        form = replace(form, keys=tuple([key._replace(doc=doc) for key in form.keys]))
     who = {"cashier": "any"} if form is CASHIER else {}
     table = write_terms(form, read_terms(form, {**said, **who}, coop).arguments, coop)
-    return format_table(form, {n: v for n, v in table.items() if n not in ("currency", *who)}, header)
+    return format_table(
+        form, {n: v for n, v in table.items() if n not in ("currency", *who, *replaced)}, header
+    )
 
 
 def _format(value: Any) -> str:
@@ -128,4 +139,4 @@ def find_lost(said: dict[str, Any], written: dict[str, Any], *path: str) -> list
             lost.append(".".join([*path, name]))
         elif isinstance(value, dict) and isinstance(written.get(name), dict):
             lost += find_lost(value, written[name], *path, name)
-    return lost
+    return lost if path else [key for key in lost if key not in list_converted(said)]

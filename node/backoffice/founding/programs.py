@@ -11,6 +11,7 @@ from typing import Any, Final, NamedTuple
 
 from node.backoffice.founding import sections
 from node.backoffice.founding.cards import BOARD, OFFICER, OPERATOR, Card
+from node.backoffice.founding.limits import derive_replaced
 from node.backoffice.founding.plan import CURRENCY_NUMBER, Plan, find_table
 from node.backoffice.founding.problems import Fault
 from node.backoffice.terms.form import LIKE, BadTerms, Form, Terms, read_terms
@@ -118,6 +119,8 @@ class _Tables:
     def read_table(self, name: str) -> Iterator[Terms]:
         """Return the terms of a section; those of cashiers once for each."""
         form, table = sections.TABLES[name], find_table(self._plan.file, self._faults, name)
+        if self._plan.limits:
+            table = table | derive_replaced(name, self._plan.limits, self._coop)
         tables = [table]
         if form is CASHIER:
             tables = [{**table, "cashier": who} for who in self._plan.offices.get(CASHIERS, ())]
@@ -237,6 +240,8 @@ def _make_controls(plan: Plan, people: People) -> list[Value]:
     ceiling = (controls.cash_ceiling, controls.daily_cash_ceiling)
     calls = [call("controls.set_cash_ceiling", CURRENCY_NUMBER, *ceiling)]
     calls += [call("controls.accept_pair", *pair, is_accepted=True) for pair in controls.accepted_pairs]
+    if plan.limits:
+        calls.append(call("controls.set_amounts", CURRENCY_NUMBER, **plan.limits))
     if controls.admits_alone:
         limits = {"one": controls.admits_alone, "two": ANY, "three": 0, "board": 0, "wait_days": 0}
         calls.append(call("controls.set_limits", DutyKind.ADMISSION, 0, **limits))

@@ -22,6 +22,7 @@ from node.backoffice.terms.form import Form, Key
 from node.backoffice.terms.governance import ADMISSION, CASHIER, DORMANCY, FUND, SECURITY, TIERS
 from node.backoffice.terms.notation import Money, Notation, Words, YesNo
 from node.backoffice.terms.products import LOAN, SAVINGS, SHARES
+from node.common.i18n import limits
 from node.common.i18n.message import _
 from protocol.builtins import LATEST
 from protocol.chain.validators import EngineKind
@@ -153,6 +154,9 @@ OPERATORS: Final = _section(
 PARAMETERS: Final = _section(
     "parameters", *[(p.name, Number(p.low, p.high), p.doc[0].lower() + p.doc[1:-1]) for p in BY_NAME.values()]
 )
+LIMITS: Final = _section(
+    "limits", *[(name, Money(), str(asked)) for name, (__, asked) in limits.LIMITS.items()]
+)
 CONTROLS: Final = _section(
     "controls",
     ("cash_ceiling", Money(), "neither the board nor an ordinary vote lets a cashier hold more"),
@@ -177,7 +181,7 @@ DIRECTORY: Final = _section(
         "for which a file is kept after the membership has ended; later only a bylaw changes it",
     ),
 )
-OWN: Final = (CURRENCY, CALENDAR, BOARD, OPERATORS, DIRECTORY, PARAMETERS, CONTROLS)
+OWN: Final = (CURRENCY, CALENDAR, BOARD, OPERATORS, DIRECTORY, PARAMETERS, LIMITS, CONTROLS)
 """Sections that only a founding has."""
 
 
@@ -188,9 +192,8 @@ def has_controls(form: int) -> bool:
 
 def list_own(form: int) -> tuple[Form, ...]:
     """List those of `OWN` that a file of a form has."""
-    return tuple(
-        [section for section in OWN if form > 1 or section.name not in (CONTROLS.name, DIRECTORY.name)]
-    )
+    first_forms = {CONTROLS.name: 2, DIRECTORY.name: 2, LIMITS.name: 3}
+    return tuple([section for section in OWN if form >= first_forms.get(section.name, 1)])
 
 
 OFFICES: Final = "offices"

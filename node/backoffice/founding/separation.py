@@ -76,11 +76,12 @@ def _find_incompatible(plan: Plan, controls: Controls) -> Iterator[Fault]:
 
 
 def _find_above_ceiling(plan: Plan, controls: Controls) -> Iterator[Fault]:
-    table = plan.file.table.get("cashiers")
-    for key, name, ceiling in (
-        ("most_cash", "cash_ceiling", controls.cash_ceiling),
-        ("most_in_a_day", "daily_cash_ceiling", controls.daily_cash_ceiling),
+    for section, key, name, ceiling in (
+        ("limits", "till", "cash_ceiling", controls.cash_ceiling),
+        ("cashiers", "most_cash", "cash_ceiling", controls.cash_ceiling),
+        ("cashiers", "most_in_a_day", "daily_cash_ceiling", controls.daily_cash_ceiling),
     ):
+        table = plan.file.table.get(section)
         if not isinstance(table, dict) or key not in table:
             continue  # Reported when the table itself is read.
         try:
@@ -94,4 +95,4 @@ def _find_above_ceiling(plan: Plan, controls: Controls) -> Iterator[Fault]:
                 ceiling=format_amount(ceiling, plan.coop.currency.decimals),
                 name=name,
             )
-            yield Fault("found.cash_ceiling", plan.file.locate("cashiers", key), why)
+            yield Fault("found.cash_ceiling", plan.file.locate(section, key), why)

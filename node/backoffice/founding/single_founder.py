@@ -1,4 +1,4 @@
-"""Founding by one person: eight answers become a founding folder and all keys.
+"""Founding by one person: the answers become a founding folder and all keys.
 
 The founder is operator, board, cashier and registrar at once, until there are others.
 `cli/operator/found_alone.py` asks the questions.
@@ -21,6 +21,7 @@ from node.backoffice.founding.genesis import (
     Founding,
     make_document,
 )
+from node.backoffice.founding.limits import SINGLE_FOUNDER_COUNTER_SHARES
 from node.backoffice.founding.plan import read_plan
 from node.backoffice.founding.plan_writer import format_founding
 from node.backoffice.founding.programs import People
@@ -112,7 +113,7 @@ def _say(answers: Answers, who: str, now: datetime, *, trial: bool) -> dict[str,
         "trial": trial,
         "officers": ANYBODY,
         "admission": {"by_itself": True},
-        "cashiers": {"second_person_above": "200 shares"},
+        "limits": {"counter": f"{SINGLE_FOUNDER_COUNTER_SHARES} shares", **answers.limits},
         "board": {"threshold": 1, "members": [who]},
         "operators": {"validators": [who]},
         "directory": {"nodes": [who]},

@@ -4,11 +4,12 @@ from datetime import timedelta
 from functools import partial
 from typing import Any
 
-from node.backoffice.controls import power_texts
+from node.backoffice.controls import loss_texts, power_texts
 from node.backoffice.controls.powers import read_powers
 from node.backoffice.founding import sections, texts
 from node.backoffice.founding.cards import BOARD, OPERATOR
 from node.backoffice.founding.genesis import Founding
+from node.backoffice.founding.limits import derive_replaced, write_money
 from node.backoffice.founding.locale_defaults import find_zone, list_offsets
 from node.backoffice.founding.plan import Controls, Plan
 from node.backoffice.founding.plan_writer import format_founding
@@ -25,6 +26,7 @@ from node.client.describe.labels import say_role
 from node.client.json_values import kind_json
 from node.common.amounts import format_amount
 from node.common.i18n.dates import say_long_date
+from node.common.i18n.limits import say_amounts
 from node.common.i18n.message import Message, _, join_messages
 from node.common.i18n.shared_messages import TWO_SENTENCES
 from node.common.toml_file import TomlFile
@@ -72,6 +74,11 @@ def describe_founding(founding: Founding, language: str) -> list[str]:
         elif terms.form is CHARGE:
             fields = kind_json(Fields(terms.method.arguments), terms.arguments, "")
             lines.append(say_charge(fields, partial(format_amount, decimals=plan.coop.currency.decimals)))
+    if plan.limits:
+        lines.append(
+            say_amounts({name: write_money(minor, plan.coop) for name, minor in plan.limits.items()})
+        )
+        cash = cash | derive_replaced("cashiers", plan.limits, plan.coop)
     lines.append(texts.CASHIERS(**cash))
     if plan.controls is not None:
         lines += [
@@ -107,6 +114,7 @@ def _select_asked(plan: Plan) -> dict[str, Any]:
     """Return what has no usual value."""
     table = plan.file.table
     asked = {"form": plan.form, "kind": table["kind"], "currency": table["currency"], "board": table["board"]}
+    asked["limits"] = table.get("limits", {})
     asked["directory"] = {"nodes": list(plan.directory)}
     return {**asked, "operators": table["operators"], "calendar": table["calendar"]}
 
@@ -224,6 +232,15 @@ def _describe_powers(founding: Founding) -> list[Message]:
         if waiver.kind not in ("sole", "pair"):  # `_describe_controls` names these with their people
             control, remedy = power_texts.describe_waiver(waiver)
             lines.append(TWO_SENTENCES(first=control, second=remedy))
+    if powers.losses:
+        rows = [
+            loss_texts.describe_loss(one, partial(format_amount, decimals=decimals)) for one in powers.losses
+        ]
+        lines += [
+            loss_texts.TITLE,
+            *[_("  {who}: {loss}.", who=who, loss=loss) for who, loss in rows],
+            loss_texts.NOTE,
+        ]
     return [*lines, power_texts.UNSEEN]
 
 

@@ -32,6 +32,11 @@ def found_alone(
     zone: str | None = None,
     offset: str | None = None,
     share_price: str | None = None,
+    petty_limit: str | None = None,
+    counter_limit: str | None = None,
+    payment_limit: str | None = None,
+    till_limit: str | None = None,
+    review_limit: str | None = None,
     who: str | None = None,
     chain: str | None = None,
     passphrase_file: Path | None = None,
@@ -50,6 +55,11 @@ def found_alone(
         zone: Time zone, such as Africa/Nairobi.
         offset: UTC offset in hours, for time zones with daylight saving time, such as 1 or -3:30.
         share_price: As in 500.00.
+        petty_limit: What single officers may approve between two reviews, in all.
+        counter_limit: What one teller may take from or pay to a member in a day.
+        payment_limit: What two officers may pay between two reviews, in all.
+        till_limit: The cash that a till may hold.
+        review_limit: What may pass in each duty between two reviews without further signers.
         who: Your name, as one word.
         chain: Short name of the chain. Default: derived from the co-operative's name.
         passphrase_file: File with the passphrase for your keys. If omitted, you are asked for it.
@@ -59,7 +69,8 @@ def found_alone(
         rehearsal: Create a chain for rehearsing the data migration; with --again and no answers, the last
             terms are reused.
     """
-    said = Said(name, kind, currency, decimals, zone, offset, share_price, chain)
+    limits = (petty_limit, counter_limit, payment_limit, till_limit, review_limit)
+    said = Said(name, kind, currency, decimals, zone, offset, share_price, chain, *limits)
     found(
         load(session.home),
         said,
@@ -82,6 +93,11 @@ def new(
     zone: str | None = None,
     offset: str | None = None,
     share_price: str | None = None,
+    petty_limit: str | None = None,
+    counter_limit: str | None = None,
+    payment_limit: str | None = None,
+    till_limit: str | None = None,
+    review_limit: str | None = None,
     chain: str | None = None,
     board: Annotated[tuple[str, ...], Parameter(negative=())] = (),
     threshold: int = 0,
@@ -99,6 +115,11 @@ def new(
         zone: Time zone, such as Africa/Nairobi.
         offset: UTC offset in hours, for time zones with daylight saving time.
         share_price: As in 500.00.
+        petty_limit: What single officers may approve between two reviews, in all.
+        counter_limit: What one teller may take from or pay to a member in a day.
+        payment_limit: What two officers may pay between two reviews, in all.
+        till_limit: The cash that a till may hold.
+        review_limit: What may pass in each duty between two reviews without further signers.
         chain: Short name of the chain.
         board: Name of a board member, as on their key card; repeat for each. Default: all who send a key
             card.
@@ -107,7 +128,8 @@ def new(
             card.
         directory: Name of an operator whose node keeps the member directory; repeat for each.
     """
-    said = Said(name, kind, currency, decimals, zone, offset, share_price, chain)
+    limits = (petty_limit, counter_limit, payment_limit, till_limit, review_limit)
+    said = Said(name, kind, currency, decimals, zone, offset, share_price, chain, *limits)
     begin(folder, said, board, threshold, operators, directory)
 
 

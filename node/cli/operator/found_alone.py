@@ -69,7 +69,7 @@ def found(config: Config, said: Said, keys: Keys, *, trial: bool, again: bool, r
     except FoundingRefused as refused:
         raise failure_of_founding(refused) from None
     if earlier is None:
-        answers, who, terms = prompt_coop(said), prompt_founders(keys.who), {}
+        answers, who, terms = prompt_coop(said, is_alone=True), prompt_founders(keys.who), {}
     else:
         answers, who, terms = earlier.answers, prompt_founders(keys.who or earlier.who), earlier.terms
     if rehearsal:

@@ -2,15 +2,19 @@
 
 import getpass
 import re
+import sys
 import unicodedata
 from collections.abc import Callable
+from dataclasses import replace
 from datetime import datetime, timedelta
+from functools import partial
 from typing import Final, NamedTuple, TypeVar
 from zoneinfo import ZoneInfo
 
 from node.backoffice.founding import texts
 from node.backoffice.founding.answers import Answers, suggest_chain
 from node.backoffice.founding.cards import is_name
+from node.backoffice.founding.limits import find_least, read_money, say_least, suggest_limits, write_money
 from node.backoffice.founding.locale_defaults import (
     find_zone,
     guess_currency,
@@ -23,6 +27,7 @@ from node.backoffice.terms.context import KINDS, Coop, Currency
 from node.backoffice.terms.notation import Money, Unreadable
 from node.cli.prompts import Unclear, prompt_for
 from node.cli.session import session, tr
+from node.common.i18n.limits import LIMITS
 from node.common.i18n.message import Message, _
 from node.common.i18n.translation import as_message
 from protocol.params import ASSET_DECIMALS_MAX
@@ -44,9 +49,14 @@ class Said(NamedTuple):
     offset: str | None
     share_price: str | None
     chain: str | None
+    petty: str | None = None
+    counter: str | None = None
+    payment: str | None = None
+    till: str | None = None
+    review: str | None = None
 
 
-def prompt_coop(said: Said) -> Answers:
+def prompt_coop(said: Said, *, is_alone: bool = False) -> Answers:
     """Ask about the co-op what the options have not said."""
     terminal = session.terminal
 
@@ -75,7 +85,35 @@ def prompt_coop(said: Said) -> Answers:
         usual,
     )
     chain = said.chain or suggest_chain(name, kind)
-    return Answers(name, kind, symbol, decimals, zone.key, ahead, price, chain)
+    coop = Coop(kind, (Currency(1, symbol, decimals),), 0)
+    limits = _prompt_limits(said, replace(coop, share_price=read_money(price, coop)), is_alone)
+    return Answers(name, kind, symbol, decimals, zone.key, ahead, price, chain, limits)
+
+
+def _prompt_limits(said: Said, coop: Coop, is_alone: bool) -> dict[str, str]:
+    """Ask for the five limits. A script that names none of them gets the usual ones."""
+    limits: dict[str, int] = {}
+    for name, suggested in suggest_limits(coop, is_alone=is_alone).items():
+        least, given, (title, question) = find_least(name, limits), getattr(said, name), LIMITS[name]
+        usual = write_money(max(least, suggested), coop)
+        asked = tr(
+            "{question} {title}, {currency}", question=question, title=title, currency=coop.currency.symbol
+        )
+        if given is None and not sys.stdin.isatty():
+            given = usual
+        read = partial(_parse_limit, coop, least)
+        limits[name] = prompt_for(session.terminal, f"--{name}-limit", asked, read, given, usual)
+    return {name: write_money(minor, coop) for name, minor in limits.items()}
+
+
+def _parse_limit(coop: Coop, least: int, text: str) -> int:
+    try:
+        minor = read_money(text, coop)
+    except Unreadable as wanted:
+        raise Unclear(as_message(wanted)) from None
+    if minor < least:
+        raise Unclear(say_least(least, coop))
+    return minor
 
 
 def prompt_founders(given: str | None) -> str:

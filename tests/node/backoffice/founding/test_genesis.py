@@ -119,7 +119,7 @@ def test_what_a_contract_refuses_is_named_by_its_product(tmp_path: Path) -> None
 
 def test_an_amount_that_reads_in_two_ways_is_refused(tmp_path: Path) -> None:
     folder = make_folder(tmp_path / "f")
-    change(folder / "founding.toml", 'most_cash = "250,000.00"', 'most_cash = "250.000,00"')
+    change(folder / "founding.toml", 'till = "250,000.00"', 'till = "250.000,00"')
     ((_, _, why),) = refuse(folder)
     assert "250000.00" in why
 

@@ -47,7 +47,10 @@ def test_incompatible_roles_are_refused_unless_the_file_accepts_the_pair(tmp_pat
         ({"controls": {"accepted_pairs": ["cashier", "custodian"]}}, "found.value"),
         ({"controls": {"accepted_pairs": [["auditor", "casheir"]]}}, "found.role"),
         ({"offices": {"casheir": ["till"]}}, "found.role"),
-        ({"cashiers": {"most_cash": "2,501 shares"}}, "found.cash_ceiling"),
+        (
+            {"limits": {"till": "2,501 shares"}, "controls": {"cash_ceiling": "2,500 shares"}},
+            "found.cash_ceiling",
+        ),
         ({"controls": {"daily_cash_ceiling": "199 shares"}}, "found.cash_ceiling"),
     ],
 )

@@ -12,7 +12,7 @@ from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from functools import cached_property, partial
 from pathlib import Path
-from typing import Final
+from typing import Any, Final
 
 from node.backoffice.audit.access_log import ReadLog
 from node.backoffice.audit.populations import Holding
@@ -134,6 +134,8 @@ class Service:
         self.populations: dict[tuple[Population, int, int], list[Holding]] = {}
         self.waiting = PendingItems()
         self.trail = Trail()
+        self.reviews: dict[tuple[int, int, str], tuple[Iterator[Any], list[Any]]] = {}
+        """The lists of monthly reviews that are being read, by their blocks and language."""
         self.arrears = ArrearsIndex()
         self.report_worker = ReportWorker(store, home)
         self.relay = Relay()

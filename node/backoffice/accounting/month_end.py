@@ -6,6 +6,8 @@ from typing import Final, NamedTuple
 from node.backoffice.accounting.checklist import compare_statement, list_unlinked, list_unreconciled
 from node.backoffice.accounting.tills import Till
 from node.backoffice.risk.day_balances import Books, find_month_end
+from protocol.contracts.controls.imprest import get_last_review
+from protocol.contracts.controls_rules import ControlsRules
 from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.treasury.bookings import BOOKINGS, OPEN_BOOKINGS
 from protocol.contracts.treasury.records import OPEN_PAYMENTS, PAYMENTS, get_fund, get_line
@@ -48,6 +50,10 @@ def check_month(books: Books, asset: int, tills: Sequence[Till]) -> MonthEnd:
         Check("payments", _count_payments(view, asset)),
         Check("suspense", abs(suspense)),
     ]
+    if ControlsRules.after(view).imprest_limits:
+        # A review in a month's closing days belongs to the month before.
+        review_day = last_day if has_ended else min(today, statement_day + CLOSING_DAYS)
+        checks.append(Check("review", int(get_last_review(view).time < books.find_midnight(review_day))))
     return MonthEnd(last_day, checks)
 
 

@@ -1,32 +1,40 @@
-"""Which events belong in the supervisors' monthly exceptions report, and under which heading."""
+"""What makes a transaction an exception, and under which heading it is reported.
 
-from collections.abc import Callable, Iterator, Set
+Officers' acts are known from what the gate recorded and from the duties that methods declare, so a new method
+is reported without a change here. The events with a heading are also reported when a vote or a member causes
+them.
+"""
+
+from collections.abc import Iterator, Sequence
 from typing import Final
 
 from protocol.chain.receipt import Event
-from protocol.contracts import auth, recovery
+from protocol.codec import Value
+from protocol.contracts import auth, recovery, sched
 from protocol.contracts.acts import DutyKind
-from protocol.contracts.assets import cash, deposits, freezes, issue, payments, till_work
-from protocol.contracts.assets.pay_list import ListPaid
+from protocol.contracts.assets import deposits, freezes, issue, till_work
 from protocol.contracts.charges import waivers as charges
 from protocol.contracts.controls import events as controls
+from protocol.contracts.controls import requests
+from protocol.contracts.controls.guard import find_control
 from protocol.contracts.lending import events as lending
-from protocol.contracts.lending.records import ID as LENDING
 from protocol.contracts.members import roles
 from protocol.contracts.members.methods import EstateEvent
-from protocol.contracts.members.records import MemberStatus
+from protocol.contracts.members.records import MemberStatus, get_member
 from protocol.contracts.members.status import Changed
-from protocol.contracts.savings.records import ID as SAVINGS
-from protocol.contracts.shares.records import ID as SHARES
 from protocol.contracts.teller import claims as teller_claims
 from protocol.contracts.teller import reversals as teller
-from protocol.contracts.treasury import spending
+from protocol.contracts.treasury import bookings, spending
 from protocol.contracts.treasury.bookings import BookingTurned
 from protocol.contracts.treasury.records import PaymentState
 from protocol.types import Address
+from protocol.vm.contract import Registry
 from protocol.vm.events import EventRecord
+from protocol.vm.view import View
 
 OWN_ACCOUNTS: Final = "own_accounts"
+ACTS: Final = "acts"
+"""The heading of an officer's act that has no other."""
 
 _EVENTS: Final[dict[str, tuple[type[EventRecord], ...]]] = {
     "waivers": (controls.Waived, lending.Forgave, charges.Waived),
@@ -57,6 +65,22 @@ _HEADINGS: Final = {
     for record in records
 }
 _IMPOSED: Final = (MemberStatus.SUSPENDED, MemberStatus.DECEASED, MemberStatus.EXPELLED)
+_DAILY_WORK: Final = (DutyKind.ROUTINE, DutyKind.CASH_IN)
+"""Reported only if the gate has asked for a second officer."""
+_ONCE_UNJUDGED: Final = {
+    "bank.post_confirmed": DutyKind.BANK_CREDIT,
+    "directory.set_record": DutyKind.CONTACT_CHANGE,
+}
+"""Acts that the first version of `controls` lets pass without a trace."""
+_OF_THE_QUEUE: Final = (
+    requests.request,
+    requests.approve,
+    requests.execute,
+    spending.request,
+    spending.approve,
+    bookings.book,
+    bookings.approve_booking,
+)
 
 
 def classify(event: Event) -> str | None:
@@ -72,29 +96,63 @@ def classify(event: Event) -> str | None:
     return _HEADINGS.get((event.contract, event.event))
 
 
-def list_customers(event: Event, list_named: Callable[[Event], Set[Address]]) -> Set[Address]:
-    """List on whose own accounts an event has moved money. A teller who serves somebody is not among them.
-
-    Args:
-        list_named: returns everybody whom an event names, also by a loan or a savings account, and the payees
-            of a list.
-    """
-    if event.contract in (LENDING, SAVINGS, SHARES) or is_list(event):
-        return list_named(event)
-    found = [one.member for one in cash.CashedIn.find_all([event])]
-    found += [one.member for one in cash.CashedOut.find_all([event])]
-    found += [one.payee for one in spending.Requested.find_all([event])]
-    return {*found, *[side for one in payments.Transferred.find_all([event]) for side in (one.from_, one.to)]}
+def list_judged_duties(events: Sequence[Event]) -> list[int]:
+    """List the duties of the acts that the gate did not let one officer pass as a matter of course."""
+    signed, waived = controls.Countersigned.find_all(events), controls.Waived.find_all(events)
+    return [*[one.duty for one in signed], *[one.duty for one in waived]]
 
 
-def is_list(event: Event) -> bool:
-    """Return whether an event is that of a list of payments, whose payees only the journal names."""
-    return (event.contract, event.event) == (ListPaid.TYPE.contract, ListPaid.TYPE.id)
+def index_duties(registry: Registry) -> dict[Value, int]:
+    """Return the duty of each method that is not daily work, by the numbers of its contract and itself."""
+    found: dict[Value, int] = {}
+    for contract in (*registry.contracts, *registry.newer):
+        for method in contract.methods:
+            control = find_control(contract, method)
+            duty = _ONCE_UNJUDGED.get(f"{contract.name}.{method.name}", control.duty if control else None)
+            if duty is not None and duty not in _DAILY_WORK:
+                found[contract.id, method.id] = duty
+    return found
 
 
-def list_former_officers(event: Event) -> Iterator[Address]:
-    """List who may have held an office until an event, so that resigning hides nothing from the report."""
-    yield from (one.holder for one in roles.RoleTurned.find_all([event]))
-    yield from (one.address for one in auth.RoleRevoked.find_all([event]))
-    yield from (one.cashier for one in issue.CashierSet.find_all([event]))
-    yield from (one.officer for one in controls.Stopped.find_all([event]))
+def list_declared_duties(
+    duties: dict[Value, int], calls: Sequence[Value], events: Sequence[Event]
+) -> list[int]:
+    """List the duties of what one officer has done alone, given the result of `index_duties`."""
+    found = [duties[call[:2]] for call in calls if isinstance(call, tuple) and call[:2] in duties]
+    found += [DutyKind.PAYMENT for _ in _list_paid(events)]
+    return found + [DutyKind.JOURNAL_ENTRY for _ in _list_posted(events)]
+
+
+def list_effective_calls(view: View, calls: Sequence[Value], events: Sequence[Event]) -> tuple[Value, ...]:
+    """Leave out the calls that only file or approve, and add the payments and entries that were made."""
+    plumbing = [(method.contract, method.id) for method in _OF_THE_QUEUE]
+    found: list[Value] = [
+        call for call in calls if isinstance(call, tuple) and call[0] and call[:2] not in plumbing
+    ]
+    for row in [spending.get_payment(view, number) for number in _list_paid(events)]:
+        found.append(spending.request.instruction(row.line, row.payee, row.amount, row.document))
+    found += [bookings.book.instruction(bookings.get_booking(view, n).entry) for n in _list_posted(events)]
+    return tuple(found)
+
+
+def _list_paid(events: Sequence[Event]) -> list[int]:
+    return [one.payment for one in spending.Decided.find_all(events) if one.state == PaymentState.PAID]
+
+
+def _list_posted(events: Sequence[Event]) -> list[int]:
+    return [one.booking for one in BookingTurned.find_all(events) if one.state == PaymentState.PAID]
+
+
+def sort_by_substance(events: Sequence[Event]) -> list[Event]:
+    """Put the events of the queue and the scheduler last, since the others say what was done."""
+    return sorted(events, key=lambda event: event.contract in (requests.request.contract, sched.ID))
+
+
+def list_former_officers(view: View, events: Sequence[Event]) -> Iterator[Address]:
+    """List who may have held an office until some events, so that resigning hides nothing from the report."""
+    yield from (one.holder for one in roles.RoleTurned.find_all(events))
+    yield from (one.address for one in auth.RoleRevoked.find_all(events))
+    yield from (one.cashier for one in issue.CashierSet.find_all(events))
+    yield from (one.officer for one in controls.Stopped.find_all(events))
+    linked = controls.MembershipLinked.find_all(events)
+    yield from (get_member(view, one.member).account for one in linked if one.member)

@@ -1,37 +1,25 @@
-"""`coop controls`: what each office can do alone, and the supervisors' monthly exceptions report."""
+"""`coop controls`: what each office can do alone, the exceptions report and the monthly review."""
 
 import re
-from collections.abc import Iterator
-from typing import Any, Final
+from typing import Any
 
 from cyclopts import App
 
+from node.cli.member.actions import act, show_receipt
 from node.cli.member.actor import open_actor
 from node.cli.member.member_session import session, tr
-from node.client.describe.calls import describe_call, describe_event
+from node.cli.member.review_lists import describe_exceptions, describe_review
 from node.client.describe.officer_names import OfficerNames
-from node.client.instructions import list_calls
-from node.client.json_values import from_hex
 from node.client.lookups import check_list_length
+from node.client.review import compute_digest, fetch_review
 from node.common.failure import Exit, Failure
-from node.common.i18n.message import _, join_messages
+from node.common.i18n.message import _
 from node.common.journal.memo_text import format_line
 from node.common.parsing import normalise
+from protocol.contracts.controls import imprest
 from protocol.money import compute_day, date_from_days
 
 controls_app = App(name="controls", help="Show what each office can do alone, and which controls are waived.")
-
-HEADINGS: Final = {
-    "own_accounts": _("Officers' own accounts"),
-    "waivers": _("Waivers", "exceptions report"),
-    "stops": _("Stops", "exceptions report"),
-    "appointments": _("Appointments and dismissals"),
-    "reversals": _("Reversals and corrections of loans"),
-    "journal_entries": _("Manual journal entries"),
-    "streams": _("Recurring payments"),
-    "status": _("Changes of status"),
-    "keys": _("Changes of keys"),
-}
 
 
 @controls_app.default
@@ -83,8 +71,37 @@ def exceptions(month: str = "", /) -> None:
     title = tr("Exceptions report for {month}", month=name)
     session.terminal.show(
         {"month": name, "isComplete": page["isComplete"], "items": items},
-        lambda: "\n".join([title, *_describe(items, OfficerNames(actor.words))]),
+        lambda: "\n".join([title, *describe_exceptions(items, OfficerNames(actor.words))]),
     )
+
+
+@controls_app.command
+def review(*, sign: bool = False, through: int | None = None, dry_run: bool = False) -> None:
+    """List everything since the last monthly review, and file the review that frees the officers' limits.
+
+    Args:
+        sign: Give the first of three signatures. The others use: coop approvals approve
+        through: The last block to include, as an earlier listing has shown it. Default: the newest.
+        dry_run: Show what would happen, without signing or sending anything.
+    """
+    actor = open_actor()
+    listed = fetch_review(actor.client, through)
+    if not listed["isRunning"]:
+        raise Failure(
+            _("No report was written."),
+            _("this co-op's rules have no monthly review yet."),
+            _("the board can adopt the newest contracts: ") + "coop upgrades",
+            "cli.not_allowed",
+        )
+    text = "\n".join(describe_review(listed, OfficerNames(actor.words)))
+    through = listed["through"] if through is None else through
+    if sign:
+        call = imprest.review.instruction(through, compute_digest(through, listed["items"]))
+        said = f"{text}\n\n" + tr("You sign off everything in this list.")
+        show_receipt(act(actor, (call,), dry_run=dry_run, said=said), actor.words)
+    else:
+        hint = tr("To sign this list: coop controls review --sign --through {through}", through=through)
+        session.terminal.show(listed, f"{text}\n\n{hint}")
 
 
 def _parse_month(text: str, today: int) -> tuple[int, int]:
@@ -101,22 +118,3 @@ def _parse_month(text: str, today: int) -> tuple[int, int]:
             Exit.USAGE,
         )
     return int(found[1]), int(found[2])
-
-
-def _describe(items: list[dict[str, Any]], names: OfficerNames) -> Iterator[str]:
-    words = names.formatter
-    for heading, title in HEADINGS.items():
-        own = [item for item in items if item["heading"] == heading]
-        yield f"\n{tr(title)}{tr(': ')}{len(own):,}"
-        for item in own:
-            said = [describe_event(item["event"], words, item["time"])]
-            said += [
-                describe_call(call, words)
-                for call in list_calls(item["program"] and from_hex(item["program"]))
-            ]
-            if item["members"]:
-                numbers = join_messages(map(str, item["members"]))
-                said.append(tr("members concerned: {numbers}", numbers=numbers))
-            signers = names.join(map(session.home.find_address, item["signers"]))
-            by = tr("signed by {who}", who=signers) if signers else tr("run by the chain")
-            yield f"  {words.format_time(item['time'])}  " + "\n    ".join([*said, f"{by}  {item['ref']}"])

@@ -6,6 +6,7 @@ from typing import Any, Final
 from node.backoffice.accounting.key_figures import read_key_figures
 from node.backoffice.accounting.month_end import MonthEnd, check_month
 from node.backoffice.accounting.tills import Till, list_tills
+from node.backoffice.controls.review import list_sums
 from node.backoffice.risk.day_balances import Books
 from node.backoffice.risk.forms import AlarmForm, IndicatorForm, list_alarms, list_indicators
 from node.backoffice.risk.tables import tabulate_indicators
@@ -86,7 +87,8 @@ class OpenVote(Form):
 class Dashboard(Form):
     """The state of a co-op. `indicators` is empty until this gateway has first calculated them.
 
-    `findingsDue` has the deadline of each finding that awaits an answer.
+    `findingsDue` has the deadline of each finding that awaits an answer. `isReviewDue` says that a sum of
+    the officers' limits is nearly used up.
     """
 
     members: int
@@ -99,6 +101,7 @@ class Dashboard(Form):
     votes: list[OpenVote]
     indicators: list[IndicatorForm]
     alarms: list[AlarmForm]
+    is_review_due: bool
 
 
 class Exposures(Form):
@@ -132,6 +135,7 @@ def _read_dashboard(call: Call, books: Books, asset: int) -> Dashboard:
         votes=_list_votes(books.view),
         indicators=[],
         alarms=[],
+        is_review_due=any(one.is_due for one in list_sums(books.view)),
     )
 
 

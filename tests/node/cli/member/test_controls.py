@@ -7,24 +7,20 @@ import time
 import pytest
 
 from node.backoffice.annual_report.publish import write_annual_report
+from node.backoffice.controls.officer_methods import list_officers_methods
 from node.backoffice.controls.power_texts import TITLE, WORDINGS
 from node.backoffice.controls.powers import (
-    ACT_BY_LETTER,
     ADMIT_VERIFIED,
-    Power,
-    list_officers_methods,
-    read_powers,
 )
+from node.backoffice.controls.risks import ACT_BY_LETTER
 from node.client.known_contracts import INSTALLED
-from node.common.amounts import format_amount
 from node.common.config import Config
 from node.common.failure import Exit
-from node.gateway.methods import approvals, control_reports
-from protocol.contracts.acts import DutyKind, Limits
-from protocol.contracts.controls.duties import DUTIES, get_limits
-from protocol.contracts.controls.records import LIMITS
+from node.gateway.methods import approvals, control_reviews
+from protocol.contracts.controls.duties import get_duty, get_limits
+from protocol.contracts.controls_rules import ControlsRules
 from protocol.contracts.policies import LeafTag
-from protocol.vm.view import MemoryState, View
+from protocol.vm.view import View
 from tests.node.cli.member.founded_shell import Town, found, open_town
 from tests.protocol.founded import DAY, DOC, c
 from tests.protocol.ledger_world import person
@@ -51,27 +47,20 @@ def test_every_method_that_one_officer_can_call_has_its_text(town: Town) -> None
     view = View(town.coop.state)
     alone = {
         name
+        for rules in (ControlsRules.at(1), ControlsRules.after(view))
         for name, duty, _ in list_officers_methods(INSTALLED.load_registry())
-        if get_limits(view, DUTIES[duty], int(DUTIES[duty].is_money)).one
+        if get_limits(view, get_duty(rules, duty), int(get_duty(rules, duty).is_money)).one
     }
     assert alone == WORDINGS.keys() - {ACT_BY_LETTER, ADMIT_VERIFIED}
 
 
 def test_the_table_follows_the_holders_and_the_limits(town: Town) -> None:
     row = next(row for row in town.json("m6", "controls")["offices"] if row["role"] == "treasurer")
-    share = town.coop.share
-    assert (
-        row["holders"] == 3 and f"{format_amount(10 * share, 2, 'KES')} of payments in 30 days" in row["loss"]
-    )
-    state = MemoryState(town.coop.state.items())
-    view = View(state)
-    LIMITS.put(view, LIMITS.key(DutyKind.PAYMENT, 1), Limits(4 * share, 10 * share, 0, 0))
-    treasurer = next(office for office in read_powers(view, 1).offices if office.role == "treasurer")
-    assert Power("treasury.approve", 20 * share, 30) in treasurer.powers
+    assert (row["holders"], row["loss"]) == (3, "1,000.00 KES in payments, journal entries or waivers")
     board = next(row for row in town.json("m6", "controls")["offices"] if row["role"] == "board")
-    assert (board["holders"], board["loss"]) == (5, "none")
+    assert (board["holders"], board["loss"]) == (5, row["loss"])
     text = town.ok("m6", "controls")
-    assert "the till limit" in text and "cannot see relatives" in text and "Waived" not in text
+    assert "of till cash" in text and "cannot see relatives" in text and "Waived" not in text
     assert not re.search("[a-z]+ [a-z]+", town.ok("m6", "--lang zh controls"))
     assert "rpc.not_yours" in town.run("stranger", "controls").text
 
@@ -110,7 +99,7 @@ def test_a_supervisor_reads_the_exceptions_of_a_month(town: Town, monkeypatch: p
     assert "Manual journal entries: 1" in text and "30.00 KES" in text and "signed by member 8" in text
     assert "members concerned: 7" in text
     assert not town.json("m0", f"controls exceptions {this_month(town)}")["items"]
-    monkeypatch.setattr(control_reports, "EXCEPTIONS_MAX", 2)
+    monkeypatch.setattr(control_reviews, "EXCEPTIONS_MAX", 2)
     assert town.json("m0", f"controls exceptions {month}")["items"] == items
     for reader in ("d0", "m2", "m6", "stranger"):
         assert "rpc.not_yours" in town.run(reader, f"controls exceptions {month}").text
@@ -188,9 +177,9 @@ def test_the_annual_report_has_the_table_and_verifies(town: Town, tmp_path) -> N
     shutil.copytree(town.chain.path, config.store_path)
     write_annual_report(config, 2026, tmp_path / "report.html", "", language="en", is_private=True)
     page = (tmp_path / "report.html").read_text()
-    assert TITLE in page and "the till limit" in page
+    assert TITLE in page and "of till cash" in page
     assert "J1" in town.json("m6", "verify report report.html")["stated"]
-    (tmp_path / "report.html").write_text(page.replace("the till limit", "nothing"))
+    (tmp_path / "report.html").write_text(page.replace("of till cash", "nothing"))
     assert town.run("m6", "verify report report.html").code == Exit.REFUSED
     sections = town.gateway.call("report_get")["report"]["sections"]
     assert sections and TITLE not in [section["title"] for section in sections]  # Strangers see no waivers.

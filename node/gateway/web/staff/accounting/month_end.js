@@ -12,6 +12,7 @@ const ROUTES = {
   entries: 'accounting/journal',
   payments: 'accounting/expenses',
   suspense: 'accounting/ledger',
+  review: 'accounting/review',
 };
 
 /** @typedef {{lastDay: number, checks: {kind: string, left: string}[]}} MonthEnd */

@@ -12,6 +12,7 @@ import { batchTab, loadBatch } from './batch.js';
 import { closingTab, loadYear } from './closing.js';
 import { expensesTab, fillEntry, journalTab, loadEntries } from './entries.js';
 import { ledgerTab, loadLedger } from './ledger.js';
+import { forgetReview, loadReview, reviewTab } from './review.js';
 import { loadSurplus, surplusTab } from './surplus.js';
 
 const readsBooks = (access) => access.covers('books');
@@ -24,6 +25,11 @@ const TABS = {
   ledger: { load: loadLedger, view: ledgerTab, isOpen: readsBooks },
   bank: { load: loadBank, view: bankTab, isOpen: (access) => readsToday(access) || holds('custodian') },
   closing: { load: () => loadYear('treasury.close_year'), view: closingTab, isOpen: readsToday },
+  review: {
+    load: loadReview,
+    view: reviewTab,
+    isOpen: () => holds('bookkeeper', 'treasurer', 'manager', 'board', 'supervisors'),
+  },
   surplus: { load: loadSurplus, view: surplusTab, isOpen: readsToday },
   findings: {
     load: (rest) => loadFindings(rest, 'accounting/findings'),
@@ -32,7 +38,10 @@ const TABS = {
   },
 };
 
-export const enter = forgetReport;
+export function enter() {
+  forgetReport();
+  forgetReview();
+}
 
 /** @param {string[]} rest */
 export async function load([wanted, ...rest]) {

@@ -5,10 +5,11 @@ import { dateOfDay, formatNumber, hasText, t, today } from '../../i18n.js';
 import { amount } from '../../money.js';
 import { call } from '../../rpc.js';
 import { list, listQuery } from '../list.js';
-import { banner, panel, technical } from '../parts.js';
+import { banner, panel } from '../parts.js';
 import { loadPeople, memberPicker, personName, personText, pickedMember } from '../people.js';
 import { dayOfIso, isoDay, selectField, selected } from '../reports/fields.js';
 import { periodForm, readPeriod } from '../reports/period.js';
+import { exceptionList, loadExceptionList } from './exception_list.js';
 
 const LOG_ROWS_MAX = 10_000;
 const MONTHS_OFFERED = 13;
@@ -66,7 +67,7 @@ export function forgetExceptions() {
   exceptions = null;
 }
 
-export async function loadExceptions([wanted]) {
+async function fetchExceptions(wanted) {
   const chosen = /^2\d{3}-(0[1-9]|1[0-2])$/.test(wanted ?? '') ? wanted : isoDay(today()).slice(0, 7);
   if (exceptions?.chosen === chosen) return exceptions;
   const [year, month] = chosen.split('-').map(Number);
@@ -77,6 +78,11 @@ export async function loadExceptions([wanted]) {
     skip = page.next;
   }
   return (exceptions = found);
+}
+
+export async function loadExceptions([wanted]) {
+  const found = await fetchExceptions(wanted);
+  return { ...found, table: await loadExceptionList(`exceptions-${found.chosen}`, [...found.items].reverse()) };
 }
 
 function monthField(chosen) {
@@ -93,37 +99,11 @@ function monthField(chosen) {
   return h('div.filters', form([selectField('month', t('audit.month'), options)], t('reports.show'), show, 'second'));
 }
 
-export function exceptionsTab({ chosen, items, isComplete }) {
-  const sum = ({ event: { fields } }) =>
-    /^\d+$/.test(fields.amount ?? fields.shortage ?? '') ? String(fields.amount ?? fields.shortage) : null;
-  const raw = ({ event, ref }) =>
-    technical(h('p.ref', `${event.contract}.${event.event} ${JSON.stringify(event.fields)} ${ref}`));
+export function exceptionsTab({ chosen, table, isComplete }) {
   return [
     monthField(chosen),
     !isComplete && banner('warn', t('audit.incompleteMonth')),
-    panel(
-      t('audit.exceptions'),
-      t('audit.exceptions.note'),
-      list({
-        id: 'exceptions',
-        title: t('audit.exceptions'),
-        empty: t('audit.noExceptions'),
-        rows: items,
-        sort: '-time',
-        columns: [
-          { key: 'time', label: t('audit.time'), kind: 'time' },
-          { key: 'heading', label: t('audit.kind'), value: (one) => t(`audit.heading.${one.heading}`) },
-          { key: 'members', label: t('audit.concerns'), value: (one) => joined(one.members.map(personText)) },
-          {
-            key: 'signers',
-            label: t('audit.signedBy'),
-            value: (one) => joined(one.signers.map(personText)) || t('audit.automatic'),
-          },
-          { key: 'amount', label: t('amount'), kind: 'amount', value: sum },
-          { key: 'raw', label: t('staff.technical'), kind: 'actions', cell: raw },
-        ],
-      }),
-    ),
+    panel(t('audit.exceptions'), null, exceptionList(table, t('audit.exceptions'), t('audit.noExceptions'))),
   ];
 }
 

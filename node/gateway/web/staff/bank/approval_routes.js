@@ -1,4 +1,4 @@
-// Requests that an officer approves on the screen Bank: with their own copy of a file, or beside a batch's list.
+// Requests that an officer approves on another screen: with their own copy of a file, or beside their list.
 import { mayOpen } from '../screens.js';
 
 /** @type {Record<string, (values: Record<string, any>) => string[] | null>} route and label, by the name of the method */
@@ -6,6 +6,7 @@ const ROUTES = {
   'bank.accept_schedule': ({ employer, month }) => [`bank/payroll/${employer}/${month}`, 'checkCopy'],
   'bank.approve_payout_batch': () => (mayOpen('bank') ? ['bank/payouts', 'checkPayouts'] : null),
   'bank.import_statement': ({ account }) => [`bank/statements/${account}`, 'checkCopy'],
+  'controls.review': ({ through }) => [`accounting/review/${through}`, 'readReview'],
 };
 
 /**

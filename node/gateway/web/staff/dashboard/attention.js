@@ -60,6 +60,7 @@ export function listMatters(dashboard, approvals, system) {
     ...stopped.map(({ operator }) => matter('system', 'bad', 'system', 'stopped', { operator })),
     ...tills.flatMap(ofTill),
     pending > 0n && matter('cash', 'warn', 'dashboard/tills', 'pending', { sum: amount(pending) }),
+    dashboard.isReviewDue && matter('approvals', 'warn', 'accounting/review', 'review'),
     ...ofLimits(dashboard),
     ...votes.map(({ title, ends }) =>
       matter('vote', 'warn', 'governance', 'vote', { title, day: date(ends, 'short') }),

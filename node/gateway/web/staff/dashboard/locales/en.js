@@ -52,6 +52,7 @@ export const TEXTS = {
   'dashboard.todo.above': '{meaning}: above the limit',
   'dashboard.todo.below': '{meaning}: below the limit',
   'dashboard.todo.vote': '{title}: voting ends on {day}',
+  'dashboard.todo.review': 'Hold the monthly review: a limit on officers is nearly used up',
   'dashboard.todo.findings': '1 finding must be answered by {day}|{n} findings await answers, the first by {day}',
   'dashboard.tills': 'Tills',
   'dashboard.cashReport': 'Cash report',

@@ -52,6 +52,7 @@ export const TEXTS = {
   'dashboard.todo.above': '{meaning}：高于上限',
   'dashboard.todo.below': '{meaning}：低于下限',
   'dashboard.todo.vote': '{title}：{day}截止',
+  'dashboard.todo.review': '请做月度复核：有一项审批限额即将用完',
   'dashboard.todo.findings': '{n} 项审计问题待答复，最早{day}到期',
   'dashboard.tills': '现金箱',
   'dashboard.cashReport': '现金报表',

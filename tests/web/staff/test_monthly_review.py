@@ -1,0 +1,40 @@
+"""The dashboard asks for the monthly review, and three officers sign one list in their browsers."""
+
+import pytest
+
+from tests.protocol.contracts.controls.office import current_account, enter, sign
+from tests.web.staff.inspection import inspect
+
+pytestmark = [pytest.mark.cluster, pytest.mark.slow]
+
+
+def test_three_signatures_clear_what_was_listed(office):
+    coop, who = office.coop, office.who
+
+    def pay(shillings):
+        entry = enter(coop, who("treasurer"), current_account(who("tumaini")), shillings)
+        assert sign(coop, entry, who("treasurer2")) == [True]
+
+    coop.review()
+    pay(40_000)
+    manager = office.laptop("manager", "dashboard")
+    manager.see("Hold the monthly review")
+    manager.go("accounting/review")
+    manager.see("Acts in the sums", "Tumaini Wambiro", "Wema Zubasha", "40,000.00")
+    inspect(manager, "accounting-review")
+    manager.click("Sign the review")
+    manager.sign("Sign off everything", button="File for approval")
+    pay(1_234)
+    for handle in ("treasurer", "supervisor"):
+        signer = office.laptop(handle, "approvals")
+        signer.click("Read the list and sign")
+        signer.see("Signed by Neema Mutwendo", "Tumaini Wambiro", "40,000.00")
+        assert (
+            signer.run("document.querySelector('main').innerText.split('Manual journal entry').length") == 2
+        )
+        signer.click("Sign the review")
+        signer.sign("Sign off everything")
+    signer.see("was completed on")
+    assert max(row.meter.used[-1] for row in coop.ask("controls", "sums", 1)) == 1_234_00
+    signer.go("audit/exceptions")
+    signer.see("Monthly review", "Manual journal entry")

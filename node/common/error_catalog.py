@@ -1060,6 +1060,14 @@ _MONEY: Final = (
         _("What to do: {advice}."),
     ),
     Entry(
+        3789,
+        "payout.differs",
+        Retry.CHANGE,
+        _("Do not release this file at the bank."),
+        _("The reason: {detail}."),
+        _("Write the file again and do not edit it. If a payee or an amount differs, tell a supervisor."),
+    ),
+    Entry(
         3652,
         "directory.bad_field",
         Retry.CHANGE,

@@ -76,9 +76,17 @@ class AccountWork:
 def find_destination(files: Files | None, payout: Payout) -> Destination | None:
     """Return the details of a pay-out's destination, but only if they hash to what the member has signed."""
     for one in [] if files is None else files.list_destinations(payout.owner):
-        if one.compute_digest(payout.owner) == payout.destination and one.kind == name_kind(payout.kind):
+        if is_signed_for(one, payout):
             return one
     return None
+
+
+def is_signed_for(details: Destination, payout: Payout) -> bool:
+    """Return whether details are those that the member has signed for a pay-out."""
+    return (details.compute_digest(payout.owner), details.kind) == (
+        payout.destination,
+        name_kind(payout.kind),
+    )
 
 
 def name_kind(kind: int) -> str:

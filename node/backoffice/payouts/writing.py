@@ -1,6 +1,8 @@
 """The file of a batch, from the chain's pay-outs and the directory's details."""
 
+from collections.abc import Callable
 from datetime import datetime, timedelta, timezone
+from functools import partial
 from typing import Literal, NamedTuple, TypeAlias
 
 from node.backoffice.directory.reading import Files
@@ -9,6 +11,7 @@ from node.backoffice.payouts.orders import Order, Payer, Transfer, refuse_file
 from node.backoffice.payouts.pain001 import Version, write_pain001
 from node.backoffice.payouts.work import find_destination
 from node.client.account_numbers import check_bank_code, compact_number
+from node.client.destinations import Destination
 from node.common.i18n.message import _
 from node.common.journal.model import Asset
 from protocol.contracts.assets.records import get_asset
@@ -20,6 +23,7 @@ from protocol.contracts.bank.payout_records import (
     PayoutBatch,
     PayoutBatchState,
     get_payout,
+    get_payout_batch,
 )
 from protocol.contracts.bank.payouts import is_payable
 from protocol.contracts.bank.records import AccountKind, AccountTerms, get_linked
@@ -46,33 +50,55 @@ class BatchFile(NamedTuple):
     total: int
 
 
-def write_batch(
-    files: Files, number: int, choice: FileChoice, now: int, utc_offset_seconds: int
-) -> BatchFile:
+class Ledger(NamedTuple):
+    """What a file is written from: the state of a node, or the records that a client has verified."""
+
+    view: View
+    find_destination: Callable[[Payout], Destination | None]
+    now: int
+    utc_offset_seconds: int
+
+    @classmethod
+    def of(cls, files: Files, now: int, utc_offset_seconds: int) -> "Ledger":
+        """Return that of a node with the member directory."""
+        return cls(files.view, partial(find_destination, files), now, utc_offset_seconds)
+
+
+def write_batch(ledger: Ledger, number: int, choice: FileChoice) -> BatchFile:
     """Write the file of a batch that was sent. For one that is only approved, check that it can be written.
 
     Raises:
         BadInput: payout.file, payout.columns, payout.account_details.
     """
-    view = files.view
-    batch = PAYOUT_BATCHES.get(view, PAYOUT_BATCHES.key(number))
-    if batch is None or batch.state == PayoutBatchState.MADE:
-        raise refuse_file(_("no approved batch has this number."), _("have the batch approved first"))
-    terms = get_linked(view, batch.account).terms
-    asset = get_asset(view, terms.asset)
-    order = Order(
-        format_reference("B", number),
-        datetime.fromtimestamp(batch.sent or now, timezone(timedelta(seconds=utc_offset_seconds))),
-        Asset(asset.symbol, asset.decimals),
-        _check_payer(choice.payer, terms),
-        tuple([_make_transfer(files, *row) for row in _list_payouts(view, batch, terms, now)]),
-    )
+    order, batch = make_order(ledger, number, choice.payer), get_payout_batch(ledger.view, number)
+    terms = get_linked(ledger.view, batch.account).terms
     takes_xml = terms.kind == AccountKind.BANK and not terms.payout_columns
     if choice.format == "pain.001" or (choice.format is None and takes_xml):
         name, content = f"{order.reference}.xml", write_pain001(order, choice.version)
     else:
         name, content = f"{order.reference}.csv", write_csv(order, terms.payout_columns)
     return BatchFile(name, content if batch.sent else None, len(order.transfers), order.total)
+
+
+def make_order(ledger: Ledger, number: int, payer: Payer) -> Order:
+    """Return the payment order of an approved batch.
+
+    Raises:
+        BadInput: payout.file, payout.account_details.
+    """
+    view, now = ledger.view, ledger.now
+    batch = PAYOUT_BATCHES.get(view, PAYOUT_BATCHES.key(number))
+    if batch is None or batch.state == PayoutBatchState.MADE:
+        raise refuse_file(_("no approved batch has this number."), _("have the batch approved first"))
+    terms = get_linked(view, batch.account).terms
+    asset = get_asset(view, terms.asset)
+    return Order(
+        format_reference("B", number),
+        datetime.fromtimestamp(batch.sent or now, timezone(timedelta(seconds=ledger.utc_offset_seconds))),
+        Asset(asset.symbol, asset.decimals),
+        _check_payer(payer, terms),
+        tuple([_make_transfer(ledger, *row) for row in _list_payouts(view, batch, terms, now)]),
+    )
 
 
 def _list_payouts(view: View, batch: PayoutBatch, terms: AccountTerms, now: int) -> list[tuple[int, Payout]]:
@@ -92,8 +118,8 @@ def _list_payouts(view: View, batch: PayoutBatch, terms: AccountTerms, now: int)
     return rows
 
 
-def _make_transfer(files: Files, number: int, payout: Payout) -> Transfer:
-    reference, destination = format_reference("P", number), find_destination(files, payout)
+def _make_transfer(ledger: Ledger, number: int, payout: Payout) -> Transfer:
+    reference, destination = format_reference("P", number), ledger.find_destination(payout)
     if destination is None:
         raise refuse_file(
             _("the member directory lacks the details that the member signed for {ref}.", ref=reference),

@@ -58,11 +58,11 @@ def act(
 
         check_funding(actor, calls)
     if not (session.terminal.quiet or session.terminal.json):
+        from node.cli.member.proven_calls import describe_proven
         from node.client.preview import describe_program
 
-        session.terminal.note(
-            said or describe_program(calls, simulation["events"], actor.words, actor.address)
-        )
+        said = said or describe_program(calls, simulation["events"], actor.words, actor.address)
+        session.terminal.note("\n".join([said, *describe_proven(actor, calls)]))
     if prepared is None:
         return {**simulation, "proven": False}
     confirm_and_sign(actor, prepared)

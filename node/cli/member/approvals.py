@@ -17,6 +17,7 @@ from node.client.describe.officer_names import OfficerNames
 from node.client.filing import HELD_BACK
 from node.client.instructions import list_calls
 from node.client.json_values import from_hex
+from node.client.verify.items import check_name, make_checked_approval
 from node.common.failure import Exit, Failure, slug_of
 from node.common.i18n.duties import say_duty
 from node.common.i18n.message import _, join_messages
@@ -79,7 +80,7 @@ def approve(item: str, /, *, dry_run: bool = False) -> None:
         item: Its name in the list, such as 12 or payment-3.
         dry_run: Show what would happen, without signing or sending anything.
     """
-    _decide(item, approvals.make_approval, tr("You approve it."), dry_run)
+    _decide(item, make_checked_approval, tr("You approve it."), dry_run)
 
 
 @approvals_app.command
@@ -160,7 +161,9 @@ def request_decision(
 
 
 def _fetch(actor: Actor, name: str) -> dict[str, Any]:
-    return approvals.fetch_item(actor.signer, normalise(name).lower().removeprefix("request-"))
+    item = approvals.fetch_item(actor.signer, normalise(name).lower().removeprefix("request-"))
+    check_name(item)
+    return item
 
 
 def _decide(

@@ -291,9 +291,11 @@ def approve_pending(number: int, /, *, dry_run: bool = False) -> None:
         number: Its number.
         dry_run: Show what would happen, without signing or sending anything.
     """
-    lines, digest = _read_pending(number)
+    actor = open_actor()
+    lines, digest = _read_pending(actor.words, number)
     session.terminal.note("\n".join(lines))
-    act_and_show([("multisig.approve", [str(number), "0x" + digest.hex()])], dry_run=dry_run)
+    call = actor.words.parse_call("multisig.approve", [str(number), "0x" + digest.hex()], actor.address)
+    show_receipt(act(actor, (call,), dry_run=dry_run), actor.words)
 
 
 @multisig_app.command(name="show")
@@ -308,7 +310,7 @@ def show_pending(number: int, /) -> None:
     kind = next(q for q in REGISTRY.by_name["multisig"].queries if q.name == "pending").result
     lines = format_answer(kind, row, words)
     if row["state"] == PendingState.OPEN:
-        lines += _read_pending(number)[0]
+        lines += _read_pending(words, number)[0]
     session.terminal.show(row, "\n".join(lines))
 
 
@@ -337,10 +339,9 @@ def list_pending(account: str, /) -> None:
     session.terminal.show(found, "\n".join(lines) or tr("nothing is pending"))
 
 
-def _read_pending(number: int) -> tuple[list[str], bytes]:
+def _read_pending(words: CallParser, number: int) -> tuple[list[str], bytes]:
     """Return what waits, in words, and its digest, computed here: that is what one approves."""
-    client, words = _open()
-    raw = bytes.fromhex(str(run_query(client, "multisig_program", pending=number))[2:])
+    raw = bytes.fromhex(str(run_query(words.client, "multisig_program", pending=number))[2:])
     digest = crypto.sha256(raw)
     heading = tr("program {number}:", number=number)
     return [heading, *describe_program(raw, words)], digest

@@ -5,7 +5,7 @@ from typing import Annotated, Any, Final
 
 from cyclopts import App, Parameter
 
-from node.cli.member.actions import act, show_receipt
+from node.cli.member.actions import act, act_and_show, show_receipt
 from node.cli.member.actor import open_actor, open_words
 from node.cli.member.member_session import session, tr
 from node.client.arguments import NOTHING, CallParser
@@ -92,7 +92,7 @@ def approve(booking: Annotated[int, Parameter(name="ENTRY")], /, *, dry_run: boo
         booking: Number of the journal entry.
         dry_run: Show what would happen, without signing or sending anything.
     """
-    _decide("treasury.approve_booking", booking, dry_run=dry_run)
+    act_and_show([("treasury.approve_booking", [str(booking)])], dry_run=dry_run)
 
 
 @book_app.command
@@ -103,12 +103,8 @@ def reject(booking: Annotated[int, Parameter(name="ENTRY")], /, *, dry_run: bool
         booking: Number of the journal entry.
         dry_run: Show what would happen, without signing or sending anything.
     """
-    _decide("treasury.reject_booking", booking, dry_run=dry_run)
-
-
-def _decide(method: str, booking: int, *, dry_run: bool) -> None:
     actor = open_actor()
-    call = actor.words.parse_call(method, [str(booking)], actor.address)
+    call = actor.words.parse_call("treasury.reject_booking", [str(booking)], actor.address)
     for row in _list_waiting(actor.words):
         if row["booking"] == booking:
             session.terminal.note(_describe(row, actor.words))

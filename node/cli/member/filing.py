@@ -7,6 +7,7 @@ from typing import Any
 
 from node.cli.member.actor import Actor, announce_fee, to_json
 from node.cli.member.member_session import session, tr
+from node.cli.member.proven_calls import describe_proven
 from node.client import Account, Prepared, Refused
 from node.client.describe.approvals import describe_pending
 from node.client.errors import RequestFiled
@@ -38,7 +39,8 @@ def escalate(
     """
     terminal = session.terminal
     filing = prepare_filing(actor.signer, calls, refusal, sponsor=session.find_sponsor())
-    terminal.note(said or describe_program(calls, [], actor.words, actor.address))
+    said = said or describe_program(calls, [], actor.words, actor.address)
+    terminal.note("\n".join([said, *describe_proven(actor, calls)]))
     cosigner = None if session.cosigner is None else _open_cosigner(actor, session.cosigner, filing)
     needs = None if filing.pending is None else describe_pending(filing.pending, actor.words)
     if dry_run:

@@ -72,6 +72,10 @@ def pay(
         )
     note, payee, actor = parse_memo(memo), find_payee(who), open_actor()
     _check_expiry(expires, actor)
+    if payee.member is not None:
+        from node.client.verify.records import check_currencies
+
+        check_currencies(actor.signer.context, actor.words)
     asset = actor.words.usual_asset = choose_asset(actor.words.list_assets().values(), currency, amount)
     minor, terminal = parse_amount(amount, asset.decimals, asset.symbol), session.terminal
     if private:
@@ -175,6 +179,8 @@ def _describe_payment(actor: Actor, payee: Payee, minor: int, asset: Asset, memo
     )
     if memo:
         said += tr(', memo "{memo}"', memo=format_line(memo))
+    if payee.caveat:
+        said += f"\n{payee.caveat}"
     balance = actor.client.call("assets_balance", address=actor.account, asset=asset.number)["value"]
     if balance and payee.address != actor.address and (left := int(balance["available"]) - minor) >= 0:
         said = tr(

@@ -1,10 +1,16 @@
 """`coop bank payout`: collecting requests into a batch, approving it, and writing the bank's file."""
 
+from collections.abc import Iterator
+from contextlib import contextmanager
 from pathlib import Path
 from typing import Annotated, Any, Literal
 
 from cyclopts import App, Parameter
 
+from node.backoffice.payouts.checking import FILE_BYTES_MAX, check_file, decode_file, refuse_release
+from node.backoffice.payouts.orders import Payer
+from node.backoffice.payouts.proven import check_shown, fetch_sent_batch
+from node.backoffice.payouts.writing import BatchFile, FileChoice, write_batch
 from node.cli.export_options import choose_mark
 from node.cli.member.actions import act, describe_receipt, show_receipt
 from node.cli.member.actor import Actor, open_actor
@@ -13,16 +19,20 @@ from node.cli.member.withdrawals import format_payout
 from node.client.approvals import make_request
 from node.client.arguments import pin_program
 from node.client.payouts import read_number
+from node.client.verify.records import check_currencies, refuse_answer
+from node.common.amounts import format_amount
 from node.common.failure import Exit, Failure
 from node.common.files import write_new
 from node.common.i18n.message import Message, _
 from node.common.i18n.shared_messages import NOTHING_SIGNED
-from node.common.parsing import fold_name
+from node.common.journal.memo_text import format_line
+from node.common.parsing import BadInput, fold_name, read_file
 from protocol import crypto
 from protocol.codec import Value
 from protocol.contracts.bank import payout_batches
-from protocol.contracts.bank.references import format_reference
+from protocol.contracts.bank.references import find_references, format_reference
 from protocol.contracts.controls import requests
+from protocol.vm.program import TAG_RESULT
 
 payout_app = App(
     name="payout", help="Pay members' withdrawals through the bank, as a bookkeeper or treasurer."
@@ -94,6 +104,8 @@ def make(account: str, /, *, dry_run: bool = False) -> None:
         raise _refuse(_("no request can be paid from {account} now.", account=linked["name"]))
     total, reference = sum([int(row["amount"]) for row in rows]), format_reference("B", number)
     batch = {"batch": number, "reference": reference, "state": "made", "total": str(total), "payouts": rows}
+    check_currencies(actor.signer.context, actor.words)
+    check_shown(actor.signer.context, linked, rows)
     said = _format_batch(actor, linked, batch)
     if left := len(linked["requests"]) - len(rows):
         said.append(tr("Requests that are left out: {count}. See: coop bank payout", count=left))
@@ -101,6 +113,7 @@ def make(account: str, /, *, dry_run: bool = False) -> None:
         payout_batches.make_payout_batch.instruction(
             linked["account"], tuple([row["payout"] for row in rows])
         ),
+        (0, 0, 0, (TAG_RESULT, 0), number, 0),  # Asserts that the request approves the batch just made.
         make_request(
             actor.signer, [payout_batches.approve_payout_batch.instruction(number, linked["asset"], total)]
         ),
@@ -132,6 +145,7 @@ def approve(batch: str, /, *, dry_run: bool = False) -> None:
     for account in actor.signer.call("payout_getWork")["accounts"]:
         for one in account["batches"]:
             if one["batch"] == number and one["approval"]:
+                check_shown(actor.signer.context, account, one["payouts"], one)
                 call = payout_batches.approve_payout_batch.instruction(
                     number, account["asset"], int(one["total"])
                 )
@@ -169,24 +183,86 @@ def write(
     if out.exists() or not out.parent.is_dir():
         why = _("{path} exists already, or its folder does not.", path=out)
         raise Failure(NOTHING_SIGNED, why, _("name a new file"), "payout.file", Exit.USAGE)
-    asked = {"batch": number, "format": format_, "version": version, "ownNumber": own_number, "ownBank": bank}
-    file = actor.signer.call("payout_writeFile", **asked)
-    mark = choose_mark(file["name"].rpartition(".")[2], bom=bom)
-    if is_repeat := file["content"] is not None:
+    proven = fetch_sent_batch(actor.signer.context, number, actor.words.now)
+    if is_repeat := proven is not None:
         session.terminal.warn(
             tr("Warning: this batch was sent before. Upload the file only if the bank has not received it.")
         )
     else:
+        # The gateway's trial only saves a signature for a file that cannot be written.
+        asked = {"format": format_, "version": version, "ownNumber": own_number, "ownBank": bank}
+        trial = actor.signer.call("payout_writeFile", batch=number, **asked)
+        choose_mark(trial["name"].rpartition(".")[2], bom=bom)
         receipt = act(actor, (payout_batches.send_payout_batch.instruction(number),), dry_run=dry_run)
         if dry_run:
             return show_receipt(receipt, actor.words)
-        file = actor.signer.call("payout_writeFile", **asked)
-    shown = {"file": str(out), "count": file["count"], "total": file["total"], "isRepeat": is_repeat}
+        proven = fetch_sent_batch(actor.signer.context, number, actor.words.now)
+    if proven is None:
+        raise refuse_answer(_("it lacks the proof of a record."))
+    payer = Payer(proven.coop_name, own_number, bank)
+    with _refusing():
+        file = write_batch(proven.ledger, number, FileChoice(payer, format_, version))
+    _save(file, out, payer, is_repeat=is_repeat, dry_run=dry_run, bom=bom)
+
+
+@contextmanager
+def _refusing() -> Iterator[None]:
+    """Refuse as the gateway does, since scripts know its code and exit status."""
+    try:
+        yield
+    except BadInput as problem:
+        raise Failure(problem.what, problem.why, problem.do, "payout.refused", Exit.REFUSED) from None
+
+
+def _save(file: BatchFile, out: Path, payer: Payer, *, is_repeat: bool, dry_run: bool, bom: bool) -> None:
+    assert file.content is not None, "the batch has been sent"
+    mark = choose_mark(file.name.rpartition(".")[2], bom=bom)
+    shown = {"file": str(out), "count": file.payouts, "total": str(file.total), "isRepeat": is_repeat}
     if dry_run:
         return session.terminal.show(shown, tr("Nothing was written."))
-    write_new(out, (mark + file["content"]).encode())
-    said = tr("Wrote {path}; pay-outs: {count}. Upload it to the bank once.", path=out, count=file["count"])
-    session.terminal.show(shown, said)
+    write_new(out, mark.encode() + file.content)
+    said = [
+        tr("Wrote {path}; pay-outs: {count}. Upload it to the bank once.", path=out, count=file.payouts),
+        tr("Its payees and amounts are verified. The payer's name is {name}.", name=format_line(payer.name)),
+        tr("The officer who releases it at the bank first runs: coop bank payout check FILE"),
+    ]
+    session.terminal.show(shown, "\n".join(said))
+
+
+@payout_app.command
+def check(file: Path, /, *, batch: str = "") -> None:
+    """Compare a file with its batch in the ledger, before you release it at the bank.
+
+    Args:
+        file: The file that the bank has received.
+        batch: Its reference or number. It is needed only if the file has no references.
+    """
+    actor, data = open_actor(), read_file(file, FILE_BYTES_MAX)
+    number = read_number(batch, "B") if batch else _find_batch(actor, decode_file(data), file.name)
+    proven = fetch_sent_batch(actor.signer.context, number, actor.words.now)
+    if proven is None:
+        raise refuse_release(_("the ledger has not recorded this batch as sent."))
+    order = check_file(proven.ledger, number, data)
+    facts = {"reference": order.reference, "count": len(order.transfers)}
+    said = tr(
+        "The file agrees with batch {reference}; pay-outs: {count}, total: {total}. Release it only once.",
+        reference=order.reference,
+        count=len(order.transfers),
+        total=format_amount(order.total, order.asset.decimals, order.asset.symbol),
+    )
+    session.terminal.show({"batch": number, **facts, "total": str(order.total)}, said)
+
+
+def _find_batch(actor: Actor, text: str, name: str) -> int:
+    """Return the batch that a file claims to be. A wrong answer only makes the comparison fail."""
+    for reference in (*find_references(text), *find_references(name)):
+        if reference.letter == "B":
+            return reference.number
+        row = reference.letter == "P" and actor.signer.call("bank_payout", payout=reference.number)["value"]
+        if row and row["batch"]:
+            return int(row["batch"])
+    why, do = _("it has no reference of a batch or of one of its pay-outs."), _("name the batch with --batch")
+    raise Failure(_("The file was not checked."), why, do, "payout.reference", Exit.USAGE)
 
 
 @payout_app.command
@@ -202,6 +278,8 @@ def fail(payout: str, /, *, dry_run: bool = False) -> None:
     for account in actor.signer.call("payout_getWork")["accounts"]:
         for row in [*account["singles"], *[row for batch in account["batches"] for row in batch["payouts"]]]:
             if row["payout"] == number:
+                check_currencies(actor.signer.context, actor.words)
+                check_shown(actor.signer.context, account, [row])
                 said = [
                     tr("Declare that this pay-out has failed, and release its money:"),
                     *_format_lines(actor, [row]),

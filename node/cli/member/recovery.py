@@ -13,7 +13,6 @@ from node.client.account_keys import list_policy_keys, not_signer, query_is_sign
 from node.client.arguments import NOTHING
 from node.client.json_values import to_hex
 from node.client.queries import query_all, run_query
-from node.client.rpc import NOT_YOURS
 from node.common.failure import Failure, slug_of
 from node.common.parsing import fold_name
 from node.wallet.activation import compute_check_number
@@ -90,11 +89,6 @@ def confirm(account: str, /, *, dry_run: bool = False) -> None:
     """
     actor, address = open_actor(), session.home.find_address(account)
     said = tr("Confirm that {name} gets a new key.", name=name_of(address))
-    try:
-        said = f"{_describe(actor, _fetch_recovery(actor, address))}\n{said}"
-    except Failure as failure:
-        if slug_of(failure) != NOT_YOURS:
-            raise
     _act(actor, recovery.confirm.instruction(address), said, dry_run)
 
 

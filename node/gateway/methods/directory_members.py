@@ -4,6 +4,8 @@ the entries that they sign themselves. Members cannot search.
 
 from typing import Any, Final, Literal, TypeAlias
 
+import msgspec
+
 from node.backoffice.directory.details import read_phone, shorten_name
 from node.backoffice.directory.drafts import draft_own_entry
 from node.backoffice.directory.reading import find_member_number
@@ -14,10 +16,12 @@ from node.common.rpc_errors import RpcFailure
 from node.gateway.directory_access import UNAVAILABLE, find_names, load_index, open_files
 from node.gateway.dispatch import Method, Scope
 from node.gateway.method_access import Access
+from node.gateway.methods.books import RecordProof
 from node.gateway.methods.directory import DirectoryName, SearchText, list_named, read_account
 from node.gateway.methods.directory_uploads import DirectoryUpload, find_holders, store_draft
 from node.gateway.methods.guarantees import may_name_borrower
 from node.gateway.methods.param_types import AddressParam, Number, Params
+from node.gateway.methods.proofs import prove_reads
 from node.gateway.permissions import owners
 from node.gateway.permissions.audiences import is_admitted
 from node.gateway.permissions.callers import find_signed_in
@@ -25,6 +29,7 @@ from node.gateway.permissions.common import ACCOUNT_HOLDERS
 from node.gateway.permissions.offices import BOARD, REGISTRAR, TREASURER
 from node.gateway.schemas import Form
 from node.gateway.service import Call
+from node.gateway.state_proofs import would_expose_others
 from protocol.contracts.directory.entries import find_entry
 from protocol.contracts.directory.records import EntryKind
 from protocol.contracts.lending.records import LOANS
@@ -58,9 +63,16 @@ class DirectoryPayeeParams(Params):
     """A member number or a phone number."""
 
     text: SearchText
+    prove: bool = False
 
 
-async def find_payee(call: Call, params: DirectoryPayeeParams) -> DirectoryName:
+class DirectoryPayee(DirectoryName):
+    """A payee. `proofs` shows that the member has this account, if asked for and proofs are private."""
+
+    proofs: list[RecordProof] | msgspec.UnsetType = msgspec.UNSET
+
+
+async def find_payee(call: Call, params: DirectoryPayeeParams) -> DirectoryPayee:
     """Return the one member whom a number means, with enough of the name to confirm it."""
     own, text, index = _get_member(call, "directory_findPayee"), params.text.strip(), await load_index(call)
     call.service.directory.lookups.count(own, text, call.now())
@@ -73,7 +85,10 @@ async def find_payee(call: Call, params: DirectoryPayeeParams) -> DirectoryName:
         raise RpcFailure("directory.ambiguous_payee" if found else "directory.no_payee")
     ((account, number),) = found
     name = find_names(call, (account,)).get(account)
-    return DirectoryName(call.name(account), number, name and shorten_name(name))
+    proofs: list[RecordProof] | msgspec.UnsetType = msgspec.UNSET
+    if params.prove and not would_expose_others(call):
+        proofs = await prove_reads(call, lambda view: find_by_account(view, account))
+    return DirectoryPayee(call.name(account), number, name and shorten_name(name), proofs)
 
 
 def _list_meant(call: Call, view: View, index: SearchIndex, text: str) -> list[Address]:
@@ -190,13 +205,14 @@ _TEXTS: Final = {
     "text": "a whole member number or phone number",
     "election": "number of the election",
     "kind": "nominees, destinations or staff_numbers",
+    "prove": "also prove that the member has this account",
     "content": "text of at most 8 KB, which is kept as it is",
 }
 METHODS: tuple[Method[Any], ...] = (
     Method(
         "directory_findPayee",
         DirectoryPayeeParams,
-        DirectoryName,
+        DirectoryPayee,
         "For a member: the payee whom a member number or a phone number means, with a short name.",
         find_payee,
         (*UNAVAILABLE, "directory.no_payee", "directory.ambiguous_payee", "directory.too_many_lookups"),

@@ -13,7 +13,7 @@ from tests.web.staff.office import open_office
 pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
 
-def test_a_batch_from_its_requests_to_the_file_and_a_failure(town, browser):  # noqa: F811
+def test_a_batch_from_its_requests_to_the_file_and_a_failure(town, browser, tmp_path):  # noqa: F811
     town.ok("m4", "--yes withdraw 400 --to 1014")
     town.ok("m5", "--yes withdraw 300 --to 2233")
     with open_office(town, browser) as office:
@@ -37,6 +37,16 @@ def test_a_batch_from_its_requests_to_the_file_and_a_failure(town, browser):  # 
         assert find(written, "Cdtr/Nm") == ["Amina Otieno", "=王小明"]
         clerk.see("Download again")
         assert "Declare failed" not in clerk.text()
+
+        (changed := tmp_path / "changed.xml").write_bytes(written.replace(b"00112233", b"00112299"))
+        (true := tmp_path / "true.xml").write_bytes(written)
+        treasurer.click("Check a file")
+        treasurer.choose("Choose a file", changed)
+        treasurer.see("Do not release this file", 'the file has "00112299"')
+        treasurer.click("Back", selector="dialog button")
+        treasurer.choose("Choose a file", true)
+        treasurer.see("true.xml agrees with batch RF06B0000001; pay-outs: 2, total: 700.00")
+        treasurer.click("Back", selector="dialog button")
 
         town.coop.wait(DAY)
         import_rows(town.coop, [])

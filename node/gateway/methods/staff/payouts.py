@@ -6,7 +6,7 @@ from node.backoffice.controls.queue import Item
 from node.backoffice.payouts.orders import Payer
 from node.backoffice.payouts.pain001 import Version
 from node.backoffice.payouts.work import AccountWork, Line, OpenBatch, list_work, name_kind
-from node.backoffice.payouts.writing import FileChoice, Format, write_batch
+from node.backoffice.payouts.writing import FileChoice, Format, Ledger, write_batch
 from node.gateway.directory_access import UNAVAILABLE, open_files
 from node.gateway.dispatch import Method, NoParams
 from node.gateway.method_access import Access, Log
@@ -151,9 +151,8 @@ async def write_file(call: Call, params: PayoutFileParams) -> PayoutFile:
     choice = FileChoice(payer, params.format, params.version)
     await call.service.directory.refresh()
     with refusing(), open_files(call) as files:
-        name, content, count, total = write_batch(
-            files, params.batch, choice, call.now(), genesis.utc_offset_seconds
-        )
+        ledger = Ledger.of(files, call.now(), genesis.utc_offset_seconds)
+        name, content, count, total = write_batch(ledger, params.batch, choice)
     return PayoutFile(name, None if content is None else content.decode(), count, str(total))
 
 

@@ -175,3 +175,37 @@ def test_at_the_counter_a_letter_asks_for_a_payout(town):
     coop.wait(2 * DAY)
     assert f"bank {IBAN} (Nia)" in town.ok("till", "--yes teller payout 100 --to 1014", code)
     assert states(coop, 1) == ["requested"]
+
+
+def test_a_second_officer_checks_the_file(town, tmp_path):
+    def check(text, options=""):
+        (tmp_path / "copy").write_bytes(text.encode())
+        return town.run("m2", f"bank payout check copy {options}")
+
+    approve_two(town)
+    assert "not recorded this batch as sent" in check("RF06B0000001")[1]
+    for name, options in (("a", ""), ("b", "--pain-version 03 --bank 68"), ("c", "--format csv --bom")):
+        town.ok("m6", f"{WRITE} {name} {options}")
+        assert "pay-outs: 2, total: 700.00 KES" in town.ok("m2", f"bank payout check {name}")
+    xml, csv = [(tmp_path / name).read_text(encoding="utf-8-sig") for name in "ac"]
+    heading, first, second = csv.splitlines()
+    for harmless in (xml.replace("\n", "\r\n"), xml.replace("  ", ""), f"{heading}\n{second}\n\n{first}"):
+        assert check(harmless)[0] == 0
+    for changed, cause in (
+        (xml.replace(IBAN, "NO9386011117947"), 'RF87P0000001 IBAN, the file has "NO9386011117947"'),
+        (xml.replace(">400.00<", ">400000.00<"), 'where the batch has "400.00"'),
+        (xml.replace(">400.00<", ">4<!-- -->00.00<"), "has a comment"),
+        (xml.replace('"KES"', '"USD"'), "Ccy=USD"),
+        (xml.replace("</PmtInf>", "<CdtTrfTxInf/></PmtInf>"), "<CdtTrfTxInf>"),
+        (xml.replace(NUMBER, IBAN), "not one that the board has linked"),
+        (xml[:-30], "damaged"),
+        (csv.replace("00112233", "112233"), "at line 3"),
+        (csv + first, "at line 4"),
+        (f"{heading}\n{first}", "at its end"),
+        (csv.replace(",", ";"), "at line 1"),
+        ("", "--batch"),
+    ):
+        code, text = check(changed)
+        assert code and cause in " ".join(text.split()), text
+    import_rows(town.coop, [row(town.coop, -700_00, to_batch(1))])
+    assert "could now pay twice" in check(xml, "--batch 1")[1]

@@ -14,6 +14,7 @@ import { list } from '../list.js';
 import { badge, banner, panel } from '../parts.js';
 import { personText } from '../people.js';
 import { holds } from '../user.js';
+import { checkButton } from './payout_check.js';
 
 const TONES = { requested: 'plain', approved: 'plain', sent: 'plain', unknown: 'warn', paid: 'good' };
 const TEXT_BYTES_MAX = 100;
@@ -130,6 +131,7 @@ function batchPanel(account, batch, versions) {
     batchButton(account, batch, versions),
     h('p', t(`payouts.batch.${batch.state}`, gaps)),
     lineList(`batch-${batch.batch}`, title, batch.payouts, versions),
+    batch.sent && checkButton(batch),
   );
 }
 

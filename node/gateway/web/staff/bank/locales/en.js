@@ -157,6 +157,11 @@ export const TEXTS = {
   'bank.way.reference': 'Reference',
   // Pay-outs
   'bank.tab.payouts': 'Pay-outs',
+  'payouts.check': 'Check a file',
+  'payouts.check.drop': 'Drop the file that the bank has received',
+  'payouts.check.note': 'If you can, check it at another operator than the one whose page wrote it.',
+  'payouts.check.agrees': '{name} agrees with batch {reference}; pay-outs: {count}, total: {sum}. Release it only once.',
+  'no.payouts.fileSize': 'Do not release this file.\nIt is larger than the file of any batch.\nChoose the right file.',
   'payouts.again': 'Download again',
   'payouts.again.lead': 'This batch was sent before.',
   'payouts.again.note': 'Upload the file only if the bank has not received it.',

@@ -148,6 +148,11 @@ export const TEXTS = {
   'bank.way.reference': '参考号',
   // Pay-outs
   'bank.tab.payouts': '对外付款',
+  'payouts.check': '核对文件',
+  'payouts.check.drop': '把银行收到的文件拖到这里',
+  'payouts.check.note': '请尽量在另一家运营方的网页上核对，不要用生成文件的那一家。',
+  'payouts.check.agrees': '{name} 与批次 {reference} 一致，共 {count} 笔，合计 {sum}。只能授权付款一次。',
+  'no.payouts.fileSize': '请勿授权支付这个文件。\n它比任何批次的文件都大。\n请选择正确的文件。',
   'payouts.again': '再次下载',
   'payouts.again.lead': '这个批次已经发出过。',
   'payouts.again.note': '只有银行没有收到时，才能再次上传。',

@@ -11,6 +11,7 @@ from protocol.contracts.assets.rules import AssetsRules
 from protocol.contracts.audit import contract as audit
 from protocol.contracts.auth_rules import AuthRules
 from protocol.contracts.bank import contract as bank
+from protocol.contracts.bank.rules import BankRules
 from protocol.contracts.charges import contract as charges
 from protocol.contracts.controls import contract as controls
 from protocol.contracts.controls_rules import ControlsRules
@@ -102,6 +103,7 @@ LATER_VERSIONS: Final[tuple[Contract, ...]] = (
     directory.CONTRACT,
     bank.CONTRACT,
     controls.VERSION_2,
+    bank.VERSION_2,
     registry.VERSION_3,
 )
 """Oldest first; also the first version of a contract that the first release lacked. A chain runs one when its
@@ -125,6 +127,7 @@ RULE_SETS: Final[dict[int, type[RuleSet]]] = {
         OpeningRules,
         SurplusRules,
         ControlsRules,
+        BankRules,
     )
 }
 """The named rules of each contract that has several versions, by its number."""

@@ -39,6 +39,18 @@ class ControlsRules(RuleSet, contract=52):
 
     # --- money at the bank
 
+    bank_duties = since(
+        2,
+        "Two officers can credit money from the bank up to the review limit, and beyond it three must sign. "
+        "Writing off a difference or an item in transit counts as a payment.",
+        "The appointment of a connector, and a change of its limits, wait two days.",
+    )
+    signed_payers = since(
+        2,
+        "A transfer without a reference is matched by its payer only up to the counter limit, and only if "
+        "two officers have signed the member's contact details under these rules.",
+    )
+
     # --- members' records, deposits and freezes
 
     checked_records = since(

@@ -102,6 +102,8 @@ _DEPOSITS: Final = ("assets.cash_in", "teller.deposit")
 _BANK_CREDITS: Final = (
     "bank.import_statement",
     "bank.assign",
+    "bank.reopen",
+    "bank.reconcile_token_account",
     "bank.accept_schedule",
     "bank.release_entry",
     "bank.fail_payout",
@@ -140,6 +142,7 @@ GIVES_NOTHING: Final = {
     ),
     "It keeps a record, and moves no money.": (
         "assets.confirm_attestation audit.answer audit.end audit.engage audit.raise audit.settle auth.open "
+        "bank.approve_payee "
         "bank.make_deduction_list credit.answer directory.add_record directory.detach directory.erase "
         "directory.propose_contacts directory.set_identity directory.set_pepper lending.give_reason "
         "members.apply members.certify members.reactivate sched.retry surplus.note voting.be_clerk"
@@ -153,8 +156,7 @@ GIVES_NOTHING: Final = {
         "shares.approve_transfer"
     ),
     "It corrects an entry or a due date, and the money stays owed.": (
-        "bank.close_schedule bank.reopen lending.backdate lending.grant_plan lending.reschedule "
-        "lending.reverse"
+        "bank.close_schedule lending.backdate lending.grant_plan lending.reschedule lending.reverse"
     ),
 }
 """The other methods that one or two officers can pass, by the reason why they add nothing to a loss."""

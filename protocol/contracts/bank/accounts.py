@@ -2,6 +2,7 @@
 
 from typing import Final
 
+from protocol.codec import Value
 from protocol.contracts.acts import Act, Control, DutyKind, is_gated
 from protocol.contracts.assets import custody
 from protocol.contracts.assets.bank_accounts import (
@@ -30,6 +31,7 @@ from protocol.contracts.bank.records import (
 )
 from protocol.contracts.bank.targets import BOOKABLE_CLASSES
 from protocol.contracts.bank_links import LINKS, Link, open_transit_item, waiting_key
+from protocol.contracts.controls_rules import ControlsRules
 from protocol.contracts.ledger.accounts import ACCOUNT, NONNEG_DEBIT, get_account, open_account
 from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.legs import post
@@ -44,7 +46,7 @@ from protocol.money import check_amount
 from protocol.vm.context import Context, fail
 from protocol.vm.contract import Role, compute_contract_address
 from protocol.vm.declare import method
-from protocol.vm.records import Inline, replace
+from protocol.vm.records import Inline, from_value, replace
 from protocol.vm.view import View
 
 PREPARERS: Final = (Role(BOOKKEEPER), Role(TREASURER))
@@ -64,8 +66,11 @@ def check_rules(ctx: Context) -> None:
 
 
 def check_preparer(ctx: Context) -> None:
-    """Check that a bookkeeper, a treasurer or a vote calls, and that `controls` is running."""
-    if not holds_any(ctx, BOOKKEEPER, TREASURER):
+    """Check that `controls` is running, and that a bookkeeper, a treasurer or a vote calls.
+
+    Where `controls` admits further preparers, its guard has checked the caller.
+    """
+    if not ControlsRules.of(ctx).bank_duties and not holds_any(ctx, BOOKKEEPER, TREASURER):
         fail(Code.ROLE, "bank.preparer", BOOKKEEPER, ctx.actor)
     check_rules(ctx)
 
@@ -110,12 +115,24 @@ def create_account(ctx: Context, terms: AccountTerms) -> int:
     return _save(ctx, number, linked)
 
 
+def _list_connector_limits(terms: AccountTerms) -> tuple[int, int, int]:
+    return terms.entry_maximum, terms.daily_maximum, terms.automatic_up_to
+
+
+def _describe_change(ctx: Context, account: int, *fields: Value) -> Act:
+    """Let a change of a connector's limits wait as its appointment does."""
+    linked = ACCOUNTS.get(ctx.view, ACCOUNTS.key(account)) if ControlsRules.of(ctx).bank_duties else None
+    limits = _list_connector_limits(from_value(AccountTerms, fields))
+    has_new_limits = linked is not None and limits != _list_connector_limits(linked.terms)
+    return Act(DutyKind.APPOINTMENT if has_new_limits else DutyKind.RESOLUTION)
+
+
 @method(
     ID,
     2,
     *DECIDERS,
     gas=200,
-    control=_BY_RESOLUTION,
+    control=Control(DutyKind.RESOLUTION, _describe_change),
     voted_like=custody.set_custodian,
     zh="修改{account}号银行账户{name}的条款",
 )

@@ -14,6 +14,8 @@ from protocol.contracts.bank.connector_records import (
 from protocol.contracts.bank.connectors import BY_CONNECTOR, check_connector, count_call
 from protocol.contracts.bank.payout_records import Payout, PayoutId, PayoutState, get_payout
 from protocol.contracts.bank.records import ID, AccountId, AccountTerms, get_linked
+from protocol.contracts.bank.rules import get_rules
+from protocol.contracts.bank.unreconciled import use_room
 from protocol.vm.context import Context, fail
 from protocol.vm.contract import Signed
 from protocol.vm.declare import method
@@ -50,6 +52,9 @@ def report_payout(
         payouts.mark_unknown(ctx, payout)
     else:
         payouts.fail(ctx, payout)
+        is_limited = get_rules(ctx).officers_reconcile  # The owner gets the money back on this key's word.
+        if is_limited and not use_room(view, connector.key, account, ctx.environment.day, row.amount):
+            fail(ConnectorError.CONNECTOR_LIMIT, "bank.unreconciled", None, row.amount)
     count_call(ctx, account, connector, gas_before)
     return True
 

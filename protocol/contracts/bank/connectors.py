@@ -40,8 +40,11 @@ from protocol.contracts.bank.records import (
     get_linked,
 )
 from protocol.contracts.bank.references import KINDS
+from protocol.contracts.bank.rules import get_rules
 from protocol.contracts.bank.targets import get_handler
+from protocol.contracts.bank.unreconciled import use_room
 from protocol.contracts.controls.officers import Officers
+from protocol.contracts.controls_rules import ControlsRules
 from protocol.contracts.members.records import BOARD, find_by_account, get_member
 from protocol.contracts.treasury.records import BY_BOARD, TREASURER
 from protocol.types import Address
@@ -64,12 +67,17 @@ _CREDIT_KINDS: Final = (TargetKind.SUSPENSE, *[KINDS[letter] for letter in "MCLS
 # --- appointment
 
 
+def _describe_appointment(ctx: Context, _account: int, key: Address) -> Act:
+    duty = DutyKind.APPOINTMENT if ControlsRules.of(ctx).bank_duties else DutyKind.RESOLUTION
+    return Act(duty, (key,), checkers=(BOARD,))
+
+
 @method(
     ID,
     55,
     *BY_BOARD,
     gas=200,
-    control=Control(DutyKind.RESOLUTION),
+    control=Control(DutyKind.RESOLUTION, _describe_appointment),
     voted_like=custody.set_custodian,
     zh="任命{key}为{account}号银行账户的连接器",
 )
@@ -150,7 +158,8 @@ def post_confirmed(ctx: Context, account: AccountId, row: Row) -> bool:
     """Post an entry that the provider has confirmed, as the connector; returns false if it must wait.
 
     *Rule*: it waits for a treasurer if it exceeds the limit by entry or by day, or would change a day before
-    the reconciled one. The debit of one of the connector's own pay-outs was counted when that was sent.
+    the reconciled one. The debit of one of the connector's own pay-outs was counted when that was sent. From
+    version 2 on, it also waits beyond the review limit, counted since officers last reconciled the account.
     """
     view, gas_before = ctx.view, ctx.view.gas_used
     connector, linked = check_connector(ctx, account), get_linked(view, account)
@@ -166,6 +175,8 @@ def post_confirmed(ctx: Context, account: AccountId, row: Row) -> bool:
     reconciled = RECONCILIATIONS.get(view, RECONCILIATIONS.key(account))
     is_within = amount <= min(terms.entry_maximum, terms.daily_maximum - connector.posted) or not amount
     may_post = is_within and (reconciled is None or row.day >= reconciled.day)
+    if may_post and amount and get_rules(ctx).officers_reconcile:
+        may_post = use_room(view, connector.key, account, row.day, row.amount)
     if may_post:
         post_entry(ctx, account, row)
         connector = replace(connector, posted=connector.posted + amount)
@@ -224,7 +235,10 @@ def _describe_release(ctx: Context, account: int, plain_row: Any) -> Act:
     member = get_handler(target).find_member(view, target)
     parties = (get_member(view, member).account,) if member else ()
     asset = get_linked(view, account).terms.asset
-    return Act(DutyKind.REVIEW, parties, abs(amount), asset, checkers=(TREASURER, BOOKKEEPER))
+    duty = DutyKind.REVIEW
+    if ControlsRules.of(ctx).bank_duties:
+        duty = DutyKind.BANK_CREDIT if amount > 0 else DutyKind.RECORD
+    return Act(duty, parties, abs(amount), asset, checkers=(TREASURER, BOOKKEEPER))
 
 
 @method(

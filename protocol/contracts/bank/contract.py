@@ -1,5 +1,6 @@
 """The contract bank: its tables, methods, queries, events and errors."""
 
+from dataclasses import replace
 from typing import Final
 
 from protocol.contracts.bank import (
@@ -9,6 +10,8 @@ from protocol.contracts.bank import (
     connector_records,
     connectors,
     events,
+    own_rows,
+    payees,
     payout_batches,
     payout_records,
     payout_requests,
@@ -16,7 +19,9 @@ from protocol.contracts.bank import (
     records,
     statements,
     tokens,
+    unreconciled,
 )
+from protocol.contracts.bank.control_errors import BankControlError
 from protocol.contracts.bank.errors import BankError
 from protocol.contracts.bank.payout_errors import PayoutError
 from protocol.contracts.bank.payroll import parts as payroll
@@ -116,4 +121,19 @@ CONTRACT: Final = Contract(
         *payroll.ERRORS,
         *tokens.TokenError.types(),
     ),
+)
+
+VERSION_2: Final = replace(
+    CONTRACT,
+    version=2,
+    oldest_pin=1,
+    tables=(
+        *CONTRACT.tables,
+        own_rows.OWN_ROWS,
+        unreconciled.UNRECONCILED,
+        payees.PAYEES,
+        tokens.CHECKED_BALANCES,
+    ),
+    methods=(*CONTRACT.methods, payees.approve_payee, tokens.reconcile_token_account),
+    errors=(*CONTRACT.errors, *BankControlError.types()),
 )

@@ -8,6 +8,8 @@ from typing import Annotated
 from protocol.contracts.acts import Act, Control, DutyKind, Step
 from protocol.contracts.bank import payouts
 from protocol.contracts.bank.accounts import PREPARERS, check_preparer
+from protocol.contracts.bank.duties import describe_credit
+from protocol.contracts.bank.own_rows import Share, list_signers_above_limit
 from protocol.contracts.bank.payout_errors import PayoutError
 from protocol.contracts.bank.payout_records import (
     AWAITING_BANK,
@@ -26,8 +28,13 @@ from protocol.contracts.bank.payout_records import (
 from protocol.contracts.bank.payout_requests import count_up
 from protocol.contracts.bank.payouts import change_state, get_in_state, is_payable
 from protocol.contracts.bank.records import ID, RECONCILIATIONS, AccountId, get_linked
+from protocol.contracts.bank.rules import get_rules
+from protocol.contracts.controls.amounts import get_amounts
+from protocol.contracts.controls.persons import find_person
+from protocol.contracts.controls_rules import ControlsRules
 from protocol.contracts.treasury.records import TREASURER
 from protocol.money import check_amount, compute_day
+from protocol.types import Address
 from protocol.vm.context import Context, QueryContext, fail
 from protocol.vm.declare import method, query
 from protocol.vm.records import replace
@@ -77,10 +84,32 @@ def make_payout_batch(ctx: Context, account: AccountId, payouts: PayoutIds) -> P
     return number
 
 
+def _select_approved(
+    ctx: Context, batch: PayoutBatch
+) -> tuple[list[tuple[int, Payout]], tuple[Address, ...]]:
+    """Return the pay-outs that the running call would approve, and the parties to that approval.
+
+    A signer's own pay-outs above the counter limit stay requested. If nothing else would be left, they stay
+    in the batch, and their owners do not count as signers.
+    """
+    view, rows = ctx.view, _list_payable(ctx, batch, PayoutState.REQUESTED)
+    if not rows or not get_rules(ctx).own_rows_wait:
+        return rows, ()
+    asset, shares = rows[0][1].asset, [Share(find_person(view, row.owner), row.amount) for _, row in rows]
+    owners = tuple(dict.fromkeys([share.person for share in shares]))
+    if len(owners) == 1 and sum([share.amount for share in shares]) > get_amounts(view, asset).counter:
+        return rows, owners
+    waiting = list_signers_above_limit(ctx, asset, shares)
+    rest = [row for row, share in zip(rows, shares, strict=True) if share.person not in waiting]
+    return (rest, ()) if rest else (rows, waiting)
+
+
 def _describe_approval(ctx: Context, batch: int, asset: int, total: int) -> Act:
-    """Add the batch to its account's sum of the day. An officer's own pay-out in it is no interest."""
-    holder = get_linked(ctx.view, get_payout_batch(ctx.view, batch).account).holder
-    return Act(DutyKind.PAY_OUT, (), total, asset, holder, Step.TWO)
+    made = get_payout_batch(ctx.view, batch)
+    if not ControlsRules.of(ctx).bank_duties:
+        return Act(DutyKind.PAY_OUT, (), total, asset, get_linked(ctx.view, made.account).holder, Step.TWO)
+    rows, parties = _select_approved(ctx, made)
+    return Act(DutyKind.PAY_OUT, parties, sum([row.amount for _, row in rows]), asset, least_step=Step.TWO)
 
 
 @method(
@@ -102,7 +131,7 @@ def approve_payout_batch(
     made = _get_batch(ctx, batch, PayoutBatchState.MADE)
     if (asset, total) != (get_linked(ctx.view, made.account).terms.asset, made.total):
         fail(PayoutError.BATCH_DIFFERS, "bank.payout_total", made.total, total)
-    rows = _list_payable(ctx, made, PayoutState.REQUESTED)
+    rows, _ = _select_approved(ctx, made)
     if not rows:
         fail(PayoutError.NOT_PAYABLE, "bank.payable", len(made.payouts), 0)
     for number, row in rows:
@@ -129,6 +158,8 @@ def send_payout_batch(ctx: Context, batch: PayoutBatchId) -> Amount:
 
 def _describe_failure(ctx: Context, payout: int) -> Act:
     row = get_payout(ctx.view, payout)
+    if ControlsRules.of(ctx).bank_duties and row.state in AWAITING_BANK:
+        return describe_credit(row.asset, row.amount, (row.owner,))
     return Act(DutyKind.REVIEW, (row.owner,), row.amount, row.asset, checkers=(TREASURER,))
 
 

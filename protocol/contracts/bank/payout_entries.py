@@ -29,7 +29,8 @@ _RELEASED: Final = (PayoutState.FAILED, PayoutState.RETURNED)
 """The member has the money again, so the bank's debit for one of these is taken from them."""
 
 
-def _list_named(view: View, target: Target) -> list[tuple[int, Payout]]:
+def list_named(view: View, target: Target) -> list[tuple[int, Payout]]:
+    """List the pay-out that a target names, or those of the sent batch that it names."""
     if target.number > NUMBER_MAX:
         return []
     numbers: tuple[int, ...] = (target.number,)
@@ -45,7 +46,7 @@ def list_fitting(view: View, account: int, target: Target, amount: int) -> list[
 
     A batch's debit is the sum of its pay-outs that still wait, or of those and the ones that were released.
     """
-    named = [(number, row) for number, row in _list_named(view, target) if row.account == account]
+    named = [(number, row) for number, row in list_named(view, target) if row.account == account]
     choices = [(PayoutState.PAID,)] if amount > 0 else [AWAITING_BANK, (*AWAITING_BANK, *_RELEASED)]
     for states in choices:
         rows = [(number, row) for number, row in named if row.state in states]
@@ -56,7 +57,7 @@ def list_fitting(view: View, account: int, target: Target, amount: int) -> list[
 
 def may_fit(view: View, account: int, target: Target, amount: int) -> bool:
     """Return whether an entry fits its target now, or could after an earlier entry of the same statement."""
-    whole = sum([row.amount for _, row in _list_named(view, target) if row.account == account and row.sent])
+    whole = sum([row.amount for _, row in list_named(view, target) if row.account == account and row.sent])
     return whole == abs(amount) or bool(list_fitting(view, account, target, amount))
 
 
@@ -101,7 +102,7 @@ def _undo(ctx: Context, movement: Movement, item: Item) -> None:
 
 
 def _find_member(view: View, target: Target) -> int:
-    named = _list_named(view, target) if target.kind == TargetKind.PAYOUT else []
+    named = list_named(view, target) if target.kind == TargetKind.PAYOUT else []
     return (find_by_account(view, named[0][1].owner) or 0) if named else 0
 
 

@@ -5,6 +5,8 @@ from typing import Annotated, Final
 from protocol.contracts import sched
 from protocol.contracts.assets.records import get_moving
 from protocol.contracts.bank import payouts
+from protocol.contracts.bank.control_errors import BankControlError
+from protocol.contracts.bank.payees import is_identified
 from protocol.contracts.bank.payout_errors import PayoutError
 from protocol.contracts.bank.payout_records import (
     BY_OWNER,
@@ -31,6 +33,7 @@ from protocol.contracts.bank.payout_records import (
 )
 from protocol.contracts.bank.records import ID, AccountKind, list_channels
 from protocol.contracts.bank.references import NUMBER_MAX, format_reference
+from protocol.contracts.bank.rules import get_rules
 from protocol.contracts.charging.actions import check_accepted, quote_charges, reserve_charges
 from protocol.contracts.charging.records import Occasion
 from protocol.contracts.ledger import holds
@@ -105,6 +108,8 @@ def request_payout(
     """Ask for money to be sent to a destination; the amount and its charges are on hold until then."""
     _check_signed(ctx, owner)
     view, now = ctx.view, int(ctx.environment.time)
+    if get_rules(ctx).identified_payees and not is_identified(view, owner):
+        fail(BankControlError.UNKNOWN_PAYEE, "bank.payee", None, owner)
     signed = _get_destination(view, owner, destination)
     if now < signed.added + DESTINATION_WAIT_SECONDS:
         fail(PayoutError.DESTINATION_NEW, "bank.usable_from", signed.added + DESTINATION_WAIT_SECONDS, now)

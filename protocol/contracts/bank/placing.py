@@ -39,10 +39,13 @@ ROW_GAS_MAX: Final = 700_000
 SUSPENSE: Final = Target(TargetKind.SUSPENSE)
 
 
-def post_entry(ctx: Context, account: int, row: Row, batch: int = 0) -> bool:
+def post_entry(ctx: Context, account: int, row: Row, batch: int = 0, *, waits: bool = False) -> bool:
     """Post an entry that the bank has reported, unless the chain has its key; returns whether it was new.
 
     What its target refuses goes to suspense, so class 1010 always follows the bank.
+
+    Args:
+        waits: it goes to suspense whatever its target.
 
     Raises:
         CallFailed: NO_ACCOUNT, DAY, ROW, ASSET_PAUSED.
@@ -61,7 +64,7 @@ def post_entry(ctx: Context, account: int, row: Row, batch: int = 0) -> bool:
     money = (source, waiting_key(Chart.IN_TRANSIT, asset))
     before = count_money(view, *money)
     movement = Movement(account, asset, source, row.key, row.day, row.amount, COUNTER.count_up(view, "items"))
-    if ctx.attempt(ROW_GAS_MAX, partial(_place, ctx, movement, row.target)) is not None:
+    if waits or ctx.attempt(ROW_GAS_MAX, partial(_place, ctx, movement, row.target)) is not None:
         _place(ctx, movement, SUSPENSE)
     change_issued(view, asset, count_money(view, *money) - before)
     return True

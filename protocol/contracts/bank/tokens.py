@@ -5,10 +5,11 @@
 
 from typing import Annotated, Final, TypeAlias
 
+from protocol.contracts.acts import Act, Control, DutyKind
 from protocol.contracts.assets import custody
 from protocol.contracts.assets.bank_accounts import compute_books_on
 from protocol.contracts.assets.records import AssetKind, get_asset
-from protocol.contracts.bank.accounts import create_account
+from protocol.contracts.bank.accounts import PREPARERS, create_account
 from protocol.contracts.bank.batches import get_batch, open_batch
 from protocol.contracts.bank.connectors import BY_CONNECTOR, check_connector, count_call
 from protocol.contracts.bank.errors import BankError
@@ -28,6 +29,8 @@ from protocol.contracts.bank.records import (
     Statement,
     get_linked,
 )
+from protocol.contracts.bank.rules import get_rules
+from protocol.contracts.bank.statements import describe_statement, import_statement
 from protocol.contracts.members.records import OPEN_STATUSES, MemberId, get_by_account
 from protocol.types import Address
 from protocol.vm.context import Context, fail
@@ -39,6 +42,7 @@ from protocol.vm.kinds import Data, Integer, Text
 from protocol.vm.records import Inline, Record
 from protocol.vm.tables import Index, Table
 from protocol.vm.values import Amount, AssetId, Uint48
+from protocol.vm.view import View
 
 SENDERS_MAX: Final = 8
 """Addresses that one member has registered."""
@@ -100,6 +104,13 @@ class Sender(Record):
     proof: SenderProof
 
 
+class CheckedBalance(Record):
+    """The last day on which each connector found its token account to agree with the books."""
+
+    day: Day
+
+
+CHECKED_BALANCES: Final = Table(ID, 71, "checked_balance", (uint_key("account", 16),), CheckedBalance)
 TOKENS: Final = Table(ID, 60, "token", (uint_key("account", 16),), Token)
 BY_SENDER: Final = Index(
     62, "sender_by_digest", (data_key("sender", SENDER_BYTES),), lambda key, _: (key[1],)
@@ -193,20 +204,61 @@ def confirm_balance(ctx: Context, account: AccountId, day: Day, closing: Amount)
     """Record that a token account agreed with the books at the end of a day, as its connector.
 
     *Rule*: it records no difference and replaces none, so that one key can neither stop nor resume cash-in.
+    From version 2 on it returns 0, because only officers record a reconciliation.
     """
     view, gas_before = ctx.view, ctx.view.gas_used
     connector, linked = check_connector(ctx, account), get_linked(view, account)
     TOKENS.need(view, TOKENS.key(account), TokenError.NO_TOKEN, "bank.token", account)
     newest = RECONCILIATIONS.get(view, RECONCILIATIONS.key(account))
     last_day = linked.terms.start_day if newest is None else newest.day
+    last_day = max(last_day, get_checked_day(view, account))
     if not last_day < day < ctx.environment.day or (newest is not None and newest.difference):
         fail(TokenError.RECONCILED, "bank.reconciled", last_day, day)
     books = compute_books_on(view, linked.terms.asset, linked.holder, day)
     if books != closing:
         fail(BankError.GAP, "bank.gap", clamp(books), closing)
-    statement = Statement(make_list(())[0], (), credits=0, debits=0, last_day=day, closing=closing)
+    if get_rules(ctx).officers_reconcile:
+        CHECKED_BALANCES.put(view, CHECKED_BALANCES.key(account), CheckedBalance(day))
+        count_call(ctx, account, connector, gas_before)
+        return 0
+    statement = _make_statement(day, closing)
     number = open_batch(ctx, BatchKind.STATEMENT, account, statement.listing)
     STATEMENTS.put(view, STATEMENTS.key(number), Import(statement))
     reconcile(ctx, number, get_batch(ctx, number, BatchKind.STATEMENT), statement)
     count_call(ctx, account, connector, gas_before)
     return number
+
+
+def get_checked_day(view: View, account: int) -> int:
+    """Return the last day whose balance a connector has checked, or 0. It costs no gas."""
+    row = CHECKED_BALANCES.peek(view, CHECKED_BALANCES.key(account))
+    return 0 if row is None else row.day
+
+
+def _make_statement(day: int, closing: int) -> Statement:
+    return Statement(make_list(())[0], (), credits=0, debits=0, last_day=day, closing=closing)
+
+
+def _describe_reconciliation(ctx: Context, account: int, day: int, _asset: int, closing: int) -> Act:
+    return describe_statement(ctx, account, _make_statement(day, closing))
+
+
+@method(
+    ID,
+    67,
+    *PREPARERS,
+    gas=200,
+    control=Control(DutyKind.REVIEW, _describe_reconciliation),
+    zh="确认{account}号稳定币账户在{day}的期末余额为{balance}",
+)
+def reconcile_token_account(
+    ctx: Context, account: AccountId, day: Day, asset: AssetId, balance: Amount
+) -> BatchId:
+    """Vouch for the balance of a token account at the end of a day, with a second officer.
+
+    *Rule*: it counts as a statement without new entries, so the books must have the same balance.
+    """
+    TOKENS.need(ctx.view, TOKENS.key(account), TokenError.NO_TOKEN, "bank.token", account)
+    if asset != get_linked(ctx.view, account).terms.asset:
+        fail(TokenError.NO_TOKEN, "bank.token_asset", None, asset)
+    return import_statement(ctx, account, _make_statement(day, balance))

@@ -24,6 +24,7 @@ from protocol.contracts.controls import (
 )
 from protocol.contracts.controls.errors import ApprovalError, ControlsError
 from protocol.contracts.controls.guard import guard
+from protocol.contracts.controls.signed_contacts import SIGNED_CONTACTS
 from protocol.contracts.restrictions import CONFIRMED_KEYS, MARKS, STOPS, KeysRestored
 from protocol.vm.contract import Contract
 from protocol.vm.events import event_types
@@ -114,6 +115,7 @@ VERSION_2: Final = replace(
         records.ITEM_REQUESTS,
         records.VOTES_AGAINST,
         records.MEMBERSHIPS,
+        SIGNED_CONTACTS,
         CONFIRMED_KEYS,
         key_records.KEY_CHANGES,
         key_records.NAMED_KEYS,

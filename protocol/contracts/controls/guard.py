@@ -24,6 +24,7 @@ from protocol.vm.context import Context, check_capability
 from protocol.vm.contract import Contract, Method, Role, Signed
 from protocol.vm.kinds import ADDRESS
 
+_ALSO_FOR_PREPARERS: Final = ("treasury.request", "treasury.book", "bank.release_entry")
 _ALSO_FOR_THE_BOARD: Final = ("assets.set_cashier", "members.attest_kyc")
 """A resolution may appoint a teller within the cash ceiling, and verify a registrar, who cannot do so alone.
 """
@@ -55,13 +56,13 @@ def list_roles(method: Method) -> tuple[str, ...]:
 def list_added_roles(contract: Contract, method: Method) -> tuple[str, ...]:
     """List the roles that may call a method under today's rules, whether or not it declares them."""
     name = _name(contract, method)
-    if name in ("treasury.request", "treasury.book") or (name and BOOKKEEPER in list_roles(method)):
+    if name in _ALSO_FOR_PREPARERS or (name and BOOKKEEPER in list_roles(method)):
         return PREPARERS
     if name in REPLACED and contract.name == "treasury":
         return (*SECOND_OFFICERS, BOARD)
     if name == "assets.lift_freeze":
         return (BOARD,)
-    return (MANAGER,) if name == "controls.stop" else ()
+    return (MANAGER,) if name in ("controls.stop", "bank.revoke_connector") else ()
 
 
 def guard(version: int, contract: Contract, method: Method) -> Method:

@@ -19,6 +19,7 @@ from protocol.contracts.controls.officers import Officers
 from protocol.contracts.controls.persons import find_person
 from protocol.contracts.controls.records import CASH_CEILINGS, CashCeiling
 from protocol.contracts.controls.roles import CASHIER, ELECTED, list_incompatible
+from protocol.contracts.controls.signed_contacts import record_signed_contacts
 from protocol.contracts.controls.stops import put_mark, put_stop
 from protocol.contracts.controls_rules import ControlsRules
 from protocol.contracts.members.records import BOARD, OFFICES, get_member
@@ -135,6 +136,7 @@ AFTER: Final[dict[str, Callable[..., None]]] = {
     "assets.freeze": note_freeze,
     "controls.set_limits": follow_bylaw,
     "controls.reset_limits": follow_repeal,
+    "directory.set_contacts": record_signed_contacts,
     "members.grant_role": _note_election,
     "members.open_estate": _note_estate,
     "recovery.attest": _confirm_for_founders,

@@ -242,6 +242,19 @@ def accept_tokens(history):
         history.call("bank.remove_sender", owner=owner, sender=sender)
 
 
+@moves.add("reconcile_token_account", weight=0.3)
+def reconcile_tokens(history):
+    if found := history.pick_row(ACCOUNTS, where=lambda linked: linked.terms.kind == AccountKind.TOKEN):
+        balance = max(0, compute_books_on(history.view, 1, found[1].holder, history.today))
+        given = {"account": found[0], "day": history.today, "asset": 1, "balance": balance}
+        history.call("bank.reconcile_token_account", by=history.officer("treasurer"), **given)
+
+
+@moves.add("approve_payee", weight=0.3)
+def approve_payee(history):
+    history.call("bank.approve_payee", by=history.officer("treasurer"))
+
+
 moves.leave_out(
     "confirm_balance", reason="only the connector of a token account calls it; see test_tokens.py"
 )

@@ -9,6 +9,7 @@ from typing import Final
 
 from protocol.contracts import sched
 from protocol.contracts.assets.records import get_moving
+from protocol.contracts.bank.own_rows import OWN_ROWS, must_wait
 from protocol.contracts.bank.payroll.rows import pay_row
 from protocol.contracts.bank.payroll.taking_back import take_back_some
 from protocol.contracts.bank.payroll_records import (
@@ -26,7 +27,9 @@ from protocol.contracts.bank.payroll_records import (
     get_schedule,
 )
 from protocol.contracts.bank.records import ID, ITEMS, Item, TargetKind, get_item
+from protocol.contracts.bank.rules import get_rules
 from protocol.contracts.mandates import EmployerId
+from protocol.contracts.members.records import find_by_account
 from protocol.vm.context import Context
 from protocol.vm.contract import System
 from protocol.vm.declare import method
@@ -116,11 +119,20 @@ def compute_share(split: Split, row: int, lack: int) -> int:
     return share + ((-remainder, row) <= (-split.remainder, split.last_row))
 
 
+def list_waiting_signers(view: View, employer: int, batch: int) -> list[int]:
+    """List the members whose rows of a schedule wait for other officers, because they have signed it."""
+    asset = get_employer(view, employer).terms.asset
+    signers = [OWN_ROWS.parts(key)[1] for key, _ in OWN_ROWS.scan(view, batch)]
+    members = [find_by_account(view, person) for person in signers if must_wait(view, batch, asset, person)]
+    return [member for member in members if member is not None]
+
+
 def _pay_some(ctx: Context, employer: int, progress: Progress, split: Split, gas_end: int) -> Progress:
     """Pay the next rows. The split ends early if its schedule was closed or its money has gone elsewhere."""
     view, schedule = ctx.view, get_schedule(ctx.view, employer, split.month)
     left, paid = _count_waiting(get_item(view, progress.item), employer), 0
     after = Progress()
+    waiting = list_waiting_signers(view, employer, schedule.batch) if get_rules(ctx).own_rows_wait else []
     for key, row in SCHEDULE_ROWS.scan(
         view, schedule.batch, start=SCHEDULE_ROWS.key(schedule.batch, progress.position)
     ):
@@ -132,7 +144,8 @@ def _pay_some(ctx: Context, employer: int, progress: Progress, split: Split, gas
             after = replace(progress, position=at)
             break
         if share:
-            pay_row(ctx, progress.item, employer, split.month, at, row.member, share)
+            member = 0 if row.member in waiting else row.member
+            pay_row(ctx, progress.item, employer, split.month, at, member, share)
             SCHEDULE_ROWS.put(view, key, replace(row, paid=row.paid + share))
             paid += share
     SCHEDULES.put(view, SCHEDULES.key(employer, split.month), replace(schedule, paid=schedule.paid + paid))

@@ -5,7 +5,9 @@ from typing import Annotated, Any
 from protocol.contracts.acts import Act, Control, DutyKind
 from protocol.contracts.bank.accounts import PREPARERS, check_preparer
 from protocol.contracts.bank.batches import get_batch, open_batch, post_part, replace_batch
+from protocol.contracts.bank.duties import describe_credit
 from protocol.contracts.bank.lists import PART_ROWS, Part, Proof
+from protocol.contracts.bank.own_rows import Share, add_own_rows, sum_own
 from protocol.contracts.bank.payroll_errors import PayrollError
 from protocol.contracts.bank.payroll_payments import start_job
 from protocol.contracts.bank.payroll_records import (
@@ -21,7 +23,10 @@ from protocol.contracts.bank.payroll_records import (
     get_schedule,
 )
 from protocol.contracts.bank.records import ID, BatchId, BatchKind, BatchState, Listing
+from protocol.contracts.bank.rules import get_rules
+from protocol.contracts.controls_rules import ControlsRules
 from protocol.contracts.mandates import EmployerId
+from protocol.contracts.members.records import find_member
 from protocol.contracts.treasury.records import TREASURER
 from protocol.vm.context import Context, QueryContext, fail
 from protocol.vm.contract import Signed
@@ -33,6 +38,8 @@ from protocol.vm.values import Amount, Positive, Uint32
 def _describe_schedule(ctx: Context, employer: int, _month: int, total: int, *_listing: Any) -> Act:
     """Name no party: being one of the employees is no interest."""
     asset = get_employer(ctx.view, employer).terms.asset
+    if ControlsRules.of(ctx).bank_duties:
+        return describe_credit(asset, total)
     return Act(DutyKind.REVIEW, (), total, asset, checkers=(TREASURER,))
 
 
@@ -75,11 +82,14 @@ def enter_schedule(
 ) -> Uint32:
     """Put the next part of an approved schedule on record; returns how many rows are done. Open to all."""
     view, schedule = ctx.view, get_schedule(ctx.view, employer, month)
-    first, entered = get_batch(ctx, schedule.batch, BatchKind.PAYROLL).done, list[int]()
+    before, entered = get_batch(ctx, schedule.batch, BatchKind.PAYROLL), list[int]()
 
     def enter(row: Deduction) -> None:
-        key = SCHEDULE_ROWS.key(schedule.batch, first + len(entered))
+        key = SCHEDULE_ROWS.key(schedule.batch, before.done + len(entered))
         SCHEDULE_ROWS.put(view, key, ScheduleRow(row.member, row.amount))
+        if get_rules(ctx).own_rows_wait and (member := find_member(view, row.member)):
+            own = sum_own(view, before.signers, [Share(member.account, row.amount)])
+            add_own_rows(view, schedule.batch, own)
         entered.append(row.amount)
 
     batch = post_part(ctx, schedule.batch, BatchKind.PAYROLL, Part(part, rows, proof), enter)
@@ -94,7 +104,8 @@ def enter_schedule(
 
 
 def _describe_closing(ctx: Context, employer: int, month: int) -> Act:
-    return _describe_schedule(ctx, employer, month, get_schedule(ctx.view, employer, month).owed)
+    owed, asset = get_schedule(ctx.view, employer, month).owed, get_employer(ctx.view, employer).terms.asset
+    return Act(DutyKind.REVIEW, (), owed, asset, checkers=(TREASURER,))
 
 
 @method(

@@ -43,7 +43,7 @@ def _appoint():
     coop.do(coop.payee, c("bank.add_destination", coop.payee, AccountKind.MPESA, DOC))
     limits = {"entry_maximum": ENTRY, "daily_maximum": DAILY, "automatic_up_to": AUTOMATIC}
     link(coop, name="paybill", kind=AccountKind.MPESA, **limits)
-    assert coop.resolve(c("bank.appoint_connector", PAYBILL, KEY))[1] == 0
+    coop.checked(coop.directors[-1], c("bank.appoint_connector", PAYBILL, KEY))
     coop.wait(3 * DAY)
     return coop
 
@@ -209,7 +209,8 @@ def test_its_work_costs_no_free_gas_up_to_a_number_of_calls_a_day(coop, monkeypa
 
     monkeypatch.setattr(connectors, "REFUNDED_CALLS_MAX", 30)
     left = [post_and_count_gas(f"R{n}") for n in range(32)]
-    assert left[29] >= left[0] and left[31] < left[30] < left[29] - 1_000
+    # The first call is cheaper, because it finds no unreconciled day to read.
+    assert left[29] >= left[1] and left[31] < left[30] < left[29] - 1_000
 
 
 def test_each_method_has_a_gas_case(coop):

@@ -199,10 +199,10 @@ def test_no_officer_assigns_or_reopens_alone_and_none_counts_for_their_own_money
     assert by_two(coop, assign_call(item, to_member(coop, coop.bookkeeper), 1)) == ControlsError.SIGNATURES
 
 
-def test_a_large_assignment_takes_what_a_journal_entry_takes(coop, member):
-    large = coop.ask("treasury", "tiers", 1).second + 1
+def test_an_assignment_counts_as_a_bank_credit_beside_its_statement(coop, member):
+    large = coop.ask("controls", "amounts", 1).review // 2 + 1
     _, item = post_one(coop, large)
-    assert coop.checked(coop.bookkeeper, assign_call(item, to_member(coop, member), large)) == (2, 3)
+    assert coop.checked(coop.bookkeeper, assign_call(item, to_member(coop, member), large)) == (2, 0)
 
 
 def test_open_items_are_listed_in_pages_without_a_gap(coop):

@@ -186,14 +186,17 @@ def test_no_officer_sends_or_releases_money_alone(coop):
     assert (by_two(coop, c("bank.fail_payout", 1)), states(coop, 1, 2)) == (0, ["failed", "sent"])
 
 
-def test_above_a_thousand_share_prices_in_a_day_three_officers_approve(coop):
+def test_above_the_review_limit_three_officers_approve_until_a_review(coop):
     ann, limit = coop.payees[0], 1_000 * coop.share
-    import_rows(coop, [row(coop, 2 * limit, to_member(coop, ann))])
+    coop.review()
+    import_rows(coop, [row(coop, limit, to_member(coop, ann))])
     approvers = []
     for amount, wait in ((limit - 1, 0), (1, 0), (1, DAY), (1, 0)):
         approvers.append(coop.checked(coop.bookkeeper, make_batch(coop, request(coop, ann, amount))[1]))
         coop.wait(wait)
-    assert approvers == [(1, 0), (1, 0), (2, 0), (1, 0)]
+    assert approvers == [(1, 0), (1, 0), (2, 0), (2, 0)]
+    coop.review()
+    approve_batch(coop, request(coop, ann, 1))
 
 
 def test_charges_are_held_with_the_request_and_taken_only_if_it_is_paid(coop):

@@ -86,9 +86,9 @@ def test_an_earlier_statement_is_compared_with_the_books_of_its_own_day(coop):
 def test_nobody_imports_alone_and_only_a_treasurer_or_a_director_approves(coop):
     statement, parts = make_statement(coop, many(coop, 1))
     call = import_call(statement)
-    for alone in (coop.bookkeeper, coop.treasurers[0]):
+    for alone in (coop.bookkeeper, coop.treasurers[0], coop.directors[0]):
         assert coop.send(alone, call, beside=[coop.members[20]]).code == ControlsError.SIGNATURES
-    for other in (coop.members[20], coop.till, coop.bank, coop.directors[0]):
+    for other in (coop.members[20], coop.till, coop.bank):
         assert coop.send(other, call).code == Code.ROLE
     request, _ = coop.file(coop.bookkeeper, [], call)
     assert coop.send(coop.bookkeeper, post_call(1, parts[0])).code == BankError.NO_BATCH
@@ -98,9 +98,9 @@ def test_nobody_imports_alone_and_only_a_treasurer_or_a_director_approves(coop):
 
 
 def test_a_large_difference_takes_more_than_two_officers_but_only_when_it_is_new(coop):
-    large = coop.ask("treasury", "tiers", 1).second + 1
+    large = coop.ask("controls", "amounts", 1).payment + 1
     call = import_call(make_statement(coop, [], closing=books(coop) + large, difference=large)[0])
-    assert coop.checked(coop.bookkeeper, call) == (2, 3)
+    assert coop.checked(coop.bookkeeper, call) == (2, 0)
     assert coop.checked(coop.bookkeeper, call) == (1, 0)
 
 

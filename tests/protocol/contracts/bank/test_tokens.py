@@ -1,16 +1,19 @@
 """Token accounts: only members link one, and neither a sender's claim nor a connector can do harm alone."""
 
 from dataclasses import replace
+from functools import partial
 
 import pytest
 
 from protocol.contracts.bank.errors import BankError
 from protocol.contracts.bank.records import AccountKind
 from protocol.contracts.bank.tokens import SENDERS_MAX, TOKEN_DECIMALS_MAX, TokenError
+from protocol.contracts.controls.errors import ControlsError
 from protocol.vm.records import to_value
-from tests.bench.gas_cases import by, gov, keep_gas_case, prepare, run_case
+from tests.bench.gas_cases import by, by_both, gov, keep_gas_case, prepare, run_case
 from tests.protocol.calls import bank
-from tests.protocol.contracts.bank.banked import banked, make_statement, row, terms_of
+from tests.protocol.contracts.bank.banked import banked, by_two, make_statement, row, terms_of
+from tests.protocol.contracts.controls.office import open_office
 from tests.protocol.founded import DAY, c
 from tests.protocol.ledger_world import person
 
@@ -29,7 +32,7 @@ def count_accounts(coop):
 def voted():
     coop = banked()
     coop.decide("ordinary", c("bank.link_token_account", *describe()))
-    assert coop.resolve(c("bank.appoint_connector", ACCOUNT, KEY))[1] == 0
+    coop.checked(coop.directors[-1], c("bank.appoint_connector", ACCOUNT, KEY))
     return coop
 
 
@@ -84,7 +87,7 @@ def test_a_member_has_a_few_senders_and_cannot_touch_those_of_another(coop):
     coop.do(one, c("bank.add_sender", one, digests[-1], PROOF))
 
 
-def test_a_connector_confirms_only_an_agreeing_balance_and_cannot_hide_a_difference(coop):
+def test_a_connector_checks_the_balance_and_only_two_officers_reconcile_it(coop):
     def confirm(day, closing, who=KEY):
         return coop.send(who, c("bank.confirm_balance", ACCOUNT, day, closing)).code
 
@@ -95,8 +98,25 @@ def test_a_connector_confirms_only_an_agreeing_balance_and_cannot_hide_a_differe
     assert confirm(day, 0) == BankError.GAP and confirm(day, 70_00, coop.treasurers[0])
     keep_gas_case(coop, by(KEY, bank.confirm_balance(ACCOUNT, day, 70_00)))
     assert (confirm(day, 70_00), confirm(day, 70_00)) == (0, TokenError.RECONCILED)
-    found = coop.ask("bank", "reconciliation", ACCOUNT)
-    assert (found.day, found.bank, found.difference, found.signers) == (day, 70_00, 0, (KEY.address,))
+    assert coop.ask("bank", "reconciliation", ACCOUNT) is None
+    vouch = partial(c, "bank.reconcile_token_account", ACCOUNT, day, 1)
+    assert by_two(coop, vouch(69_00)) == BankError.GAP
+    assert coop.send(coop.treasurers[0], vouch(70_00), beside=[KEY]).code == ControlsError.SIGNATURES
+    keep_gas_case(coop, by_both(*coop.treasurers[:2], bank.reconcile_token_account(ACCOUNT, day, 1, 70_00)))
+    assert by_two(coop, vouch(70_00)) == 0
+    found, signers = (
+        coop.ask("bank", "reconciliation", ACCOUNT),
+        (coop.bookkeeper.address, coop.treasurers[0].address),
+    )
+    assert (found.day, found.bank, found.difference, found.signers) == (day, 70_00, 0, signers)
     short, _ = make_statement(coop, [], ACCOUNT, last_day=day, closing=69_00, difference=-1_00)
     coop.checked(coop.treasurers[0], c("bank.import_statement", ACCOUNT, *to_value(short)))
     assert confirm(day + 1, 70_00) == TokenError.RECONCILED
+
+
+def test_under_the_earlier_rules_a_connector_reconciles_alone():
+    coop = open_office(form=2)
+    coop.decide("ordinary", c("bank.link_token_account", *describe()))
+    coop.checked(coop.directors[-1], c("bank.appoint_connector", ACCOUNT, KEY))
+    coop.do(KEY, c("bank.confirm_balance", ACCOUNT, coop.today - 1, 0))
+    assert coop.ask("bank", "reconciliation", ACCOUNT).signers == (KEY.address,)

@@ -106,6 +106,8 @@ WITHOUT_EXAMPLE = {
     "bank.make_payout_batch": "as bank.assign",
     "bank.approve_payout_batch": "as bank.assign",
     "bank.send_payout_batch": "as bank.assign",
+    "bank.approve_payee": "the tests of bank try it with one officer alone",
+    "bank.reconcile_token_account": "as bank.assign",
     "bank.fail_payout": "as bank.assign",
     "bank.post_confirmed": "it is a connector's, whose powers the tests of bank try",
     "bank.report_payout": "as bank.post_confirmed",

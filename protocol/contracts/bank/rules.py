@@ -1,0 +1,42 @@
+"""The rules in which the versions of `bank` differ."""
+
+from protocol.contracts.controls_rules import ControlsRules
+from protocol.contracts.rule_sets import RuleSet, since
+from protocol.vm.context import Context
+from protocol.vm.view import View
+
+
+class BankRules(RuleSet, contract=37):
+    """The rules of one version of `bank`. In the newest version, all are true."""
+
+    own_rows_wait = since(
+        2,
+        "If an officer's own rows in a statement, a payroll schedule or a batch of pay-outs exceed the "
+        "counter limit, they wait for other officers, and the rest runs.",
+    )
+    lines_clear_transit = since(2, "Only a line of a statement clears an item in transit.")
+    finished_batches = since(
+        2, "An item can be reopened only when its statement is no longer being posted.", for_members=False
+    )
+    officers_reconcile = since(
+        2,
+        "A connector can post up to the review limit until two officers reconcile its account. Two officers "
+        "also confirm the balance of a token account.",
+    )
+    identified_payees = since(
+        2,
+        "Pay-outs go only to present and former members, verified applicants, and payees whom two officers "
+        "have approved.",
+    )
+
+    TRANSITIONS = ((2, "These rules apply once version 2 of the contract controls is in force too."),)
+
+
+def get_rules(ctx: Context) -> BankRules:
+    """Return the rules of the running block. The newer ones depend on the limits of `controls`."""
+    return BankRules.of(ctx) if ControlsRules.of(ctx).bank_duties else BankRules.at(1)
+
+
+def get_rules_after(view: View) -> BankRules:
+    """Return the rules of the block after a state."""
+    return BankRules.after(view) if ControlsRules.after(view).bank_duties else BankRules.at(1)

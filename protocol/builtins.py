@@ -25,6 +25,7 @@ from protocol.contracts.members.rules import MembersRules
 from protocol.contracts.multisig import contract as multisig
 from protocol.contracts.multisig.rules import MultisigRules
 from protocol.contracts.opening_rules import OpeningRules
+from protocol.contracts.recovery_rules import RecoveryRules
 from protocol.contracts.registry import contract as registry
 from protocol.contracts.registry.pauses import paused_until
 from protocol.contracts.registry.rules import RegistryRules
@@ -103,6 +104,7 @@ LATER_VERSIONS: Final[tuple[Contract, ...]] = (
     directory.CONTRACT,
     bank.CONTRACT,
     controls.VERSION_2,
+    recovery.VERSION_2,
     bank.VERSION_2,
     registry.VERSION_3,
 )
@@ -118,6 +120,7 @@ RULE_SETS: Final[dict[int, type[RuleSet]]] = {
         AssetsRules,
         MembersRules,
         MultisigRules,
+        RecoveryRules,
         SharesRules,
         TreasuryRules,
         VotingRules,

@@ -21,7 +21,15 @@ MONEY_DUTIES: Final = frozenset(
         "loan_override",
     }
 )
-_MONEY_RULES: Final = ("cash_held", "cash_daily", "amounts_order", "amount_ceiling", "amount_raised")
+_MONEY_RULES: Final = (
+    "cash_held",
+    "cash_daily",
+    "counter_day",
+    "counter_till",
+    "amounts_order",
+    "amount_ceiling",
+    "amount_raised",
+)
 
 RULES: Final = {
     "too_few_officers": _(
@@ -112,6 +120,20 @@ RULES: Final = {
         "the manager suspends only staff. A director or a supervisor can suspend an elected officer or an "
         "auditor."
     ),
+    "witness": _("one teller cannot do this alone, and an officer who gains by it is no witness."),
+    "counter_party": _("the teller {actual} has an interest in this."),
+    "counter_day": _("one teller may debit {limit} to a member in a day, and this would make {actual}."),
+    "counter_till": _(
+        "one teller may debit {limit} to members between two counts, and this would make {actual}."
+    ),
+    "scrutineer": _("the officers who have signed are too few, or the elected one is a candidate."),
+    "letter_in_office": _("{actual} is an officer, whose activation letter serves only their own money."),
+    "reported_dead": _("an activation letter signs nothing for {actual} while that report stands."),
+    "refutation": _("only a key that {actual} had before the report can refute it."),
+    "letter_stopped": _("a teller has stopped the activation letter of {actual}."),
+    "letter_not_stopped": _("the activation letter of {actual} is not stopped."),
+    "no_letter": _("{actual} signs only with keys."),
+    "ballot_cast": _("proposal {actual} already has this member's ballot."),
     "duty": _("duty {actual} has no limits that a bylaw can set."),
     "duty_asset": _(
         "a duty that counts money needs an asset, and one that counts calls takes none; {limit} was given "

@@ -12,8 +12,10 @@ from protocol import crypto
 from protocol.chain.transaction import SignedTransaction
 from protocol.codec import Value
 from protocol.contracts import auth
+from protocol.contracts.letters import letter_policy as letter_policy
+from protocol.contracts.letters import list_letter_keys as list_letter_keys
 from protocol.contracts.members.records import DESK as DESK
-from protocol.contracts.policies import KeyLeaf, LeafTag, Policy, RoleLeaf
+from protocol.contracts.policies import LeafTag
 from protocol.crypto import SecretKey
 from protocol.types import Address, PublicKey
 from protocol.vm.program import acted_by
@@ -47,23 +49,6 @@ def parse_code(chain: str, typed: str) -> str | None:
 def derive_letter_key(chain: str, code: str) -> SecretKey:
     """Derive the key of a code."""
     return SecretKey(crypto.sha256(f"coopd claim key {chain} {code}".encode()))
-
-
-def letter_policy(letter_key: PublicKey) -> tuple[int, Value]:
-    """Return the policy "letter and desk", from which the account has its address."""
-    return (2, ((LeafTag.KEY, letter_key, 1), (LeafTag.ROLE, DESK, 1)))
-
-
-def list_letter_keys(policy: Policy) -> list[PublicKey]:
-    """List the keys of a policy that need the desk beside them."""
-    needs_desk = any(isinstance(leaf, RoleLeaf) and leaf.name == DESK for leaf in policy.leaves)
-    keys = []
-    for leaf in policy.leaves:
-        if isinstance(leaf, Policy):
-            keys += list_letter_keys(leaf)
-        elif needs_desk and isinstance(leaf, KeyLeaf) and leaf.weight < policy.threshold:
-            keys.append(leaf.key)
-    return keys
 
 
 def compute_check_number(public_key: bytes) -> str:

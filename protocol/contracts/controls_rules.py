@@ -72,6 +72,15 @@ class ControlsRules(RuleSet, contract=52):
 
     # --- counter transactions
 
+    counter_transactions = since(
+        2,
+        "With an activation letter and one teller, a member moves money among their own accounts, applies "
+        "for a loan, and withdraws or pays within the counter limit. Anything else needs a witness, and "
+        "voting needs a scrutineer.",
+        "An activation letter never signs for an officer's work, or for a member who is reported dead.",
+        "One teller can stop a lost activation letter at once, and two officers can restore it.",
+    )
+
     # --- officers' keys
 
     confirmed_keys = since(

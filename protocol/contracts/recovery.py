@@ -11,11 +11,14 @@ Several guardians form one account with a k-of-n policy, so `multisig` collects 
 *Source*: docs/developers/transactions.md#key-policies.
 """
 
+import dataclasses
 from typing import Annotated, Final, TypeAlias
 
 from protocol.codec import Value
 from protocol.contracts import auth, policies, sched
+from protocol.contracts.letters import list_letter_keys
 from protocol.contracts.members.records import BOARD
+from protocol.contracts.recovery_rules import RecoveryRules
 from protocol.contracts.restrictions import find_account_of_key
 from protocol.errors import Code, Rejected
 from protocol.types import Address, ContractId
@@ -210,7 +213,7 @@ def cancel(
 ) -> bool:
     """Cancel a recovery."""
     row = _get_recovery(ctx.view, account)
-    if ctx.grant or signer not in _list_old_keys(ctx.view, account):
+    if ctx.grant or signer not in _list_old_keys(ctx, account):
         fail(RecoveryError.NOT_OLD_KEY, "recovery.old_key", None, signer)
     RECOVERIES.delete(ctx.view, RECOVERIES.key(account))
     sched.unschedule(ctx, row.job)
@@ -226,13 +229,24 @@ def finish(ctx: Context, account: Address) -> bool:
     if now < row.ready_at:
         fail(RecoveryError.TOO_EARLY, "recovery.delay", row.ready_at, now)
     kept = auth.ACCOUNT.get(view, auth.ACCOUNT.key(account))
-    is_recovered = row.confirmed and kept is not None and kept.policy_version == row.policy_version
+    is_recovered = row.confirmed and kept is not None and _has_same_keys(ctx, account, kept, row)
     RECOVERIES.delete(view, RECOVERIES.key(account))
     if is_recovered:
         version = auth.replace_policy(view, account, row.policy)
         ctx.emit(auth.PolicySet(account, version))
     ctx.emit(Finished(account, is_recovered))
     return is_recovered
+
+
+def _has_same_keys(ctx: Context, account: Address, kept: auth.Account, recovery: Recovery) -> bool:
+    """Return whether the policy is the one that a recovery replaces. Revealing it raises its version too."""
+    if RecoveryRules.of(ctx).outlasts_lost_letters and (recovery.policy_version, kept.policy_version) == (
+        0,
+        1,
+    ):
+        stored = auth.POLICIES.get(ctx.view, auth.POLICIES.key(account))
+        return stored is not None and policies.compute_address(stored.policy) == account
+    return kept.policy_version == recovery.policy_version
 
 
 def _get_recovery(view: View, account: Address) -> Recovery:
@@ -245,10 +259,14 @@ def _get_guardians(view: View, account: Address) -> Guardians:
     return GUARDIANS.get(view, GUARDIANS.key(account)) or Guardians()
 
 
-def _list_old_keys(view: View, account: Address) -> tuple[Address, ...]:
+def _list_old_keys(ctx: Context, account: Address) -> tuple[Address, ...]:
     """List the accounts of the single keys of a policy, each enough to stop a recovery; and itself."""
+    view = ctx.view
     kept = auth.POLICIES.get(view, auth.POLICIES.key(account))
     keys = () if kept is None else policies.list_keys(policies.read_policy(kept.policy))
+    if kept is not None and RecoveryRules.of(ctx).outlasts_lost_letters:
+        letters = list_letter_keys(policies.read_policy(kept.policy))
+        keys = tuple([key for key in keys if key not in letters])
     return (account, *filter(None, [find_account_of_key(view, key) for key in keys]))
 
 
@@ -279,3 +297,5 @@ CONTRACT: Final = Contract(
     events=event_types(Begun, Cancelled, Finished),
     errors=RecoveryError.types(),
 )
+
+VERSION_2: Final = dataclasses.replace(CONTRACT, version=2, oldest_pin=1)

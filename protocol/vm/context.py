@@ -45,6 +45,7 @@ class Environment:
         "actors",
         "at_counter",
         "attempt",
+        "check_counter_call",
         "day",
         "epoch",
         "genesis_hash",
@@ -59,6 +60,9 @@ class Environment:
         "utc_offset_seconds",
         "waited",
     )
+
+    check_counter_call: "Callable[[Context, Method, tuple[Value, ...], Address | None], None]"
+    """Set together with `at_counter`. It is given each call, with the actor who makes it."""
 
     def __init__(
         self,

@@ -22,6 +22,7 @@ from protocol.builtins import NEWEST, REGISTRY
 from protocol.contracts.controls.errors import ControlsError
 from protocol.contracts.controls_rules import ControlsRules
 from protocol.contracts.policies import compute_address
+from protocol.contracts.registry.upgrades import UPGRADE_RETRY_SECONDS
 from protocol.money import compute_day
 from protocol.transition import apply_genesis, next_due_time, rules_of
 from protocol.vm.program import NO_ACTOR, acted_by
@@ -205,7 +206,7 @@ class Founded(World):
             self.do(
                 node, c("registry.installed", node, node.key, one.id, one.version, one.compute_fingerprint())
             )
-        self.run()
+        self.run(seconds=UPGRADE_RETRY_SECONDS)  # The last declarations come after the first try.
         assert all(self.running.by_id[one.id].version == one.version for one in newer)
 
     def _find(self, address):

@@ -87,6 +87,7 @@ WORDINGS: Final = {
     "charges.waive": Wording(_("waive small amounts")),
     "controls.reject": Wording(_VETO),
     "controls.stop": Wording(_("stop employees for 14 days, at most {limit} in {days} days")),
+    "controls.stop_letter": Wording(_("stop a lost activation letter")),
     "credit.answer": Wording(_SCORE),
     "credit.attest": Wording(_SCORE, _("automatic loans that a higher score allows")),
     "directory.add_record": Wording(_KEEP_DIRECTORY),

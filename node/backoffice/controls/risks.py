@@ -138,11 +138,11 @@ GIVES_NOTHING: Final = {
         "assets.attest assets.freeze bank.revoke_connector controls.reject controls.stop lending.call_in "
         "lending.reject members.cancel_role members.decline members.report_death multisig.cancel "
         "shares.decline_transfer treasury.book treasury.reject treasury.reject_booking treasury.request "
-        "treasury.stop_stream voting.veto members.suspend"
+        "treasury.stop_stream voting.veto members.suspend controls.stop_letter"
     ),
     "It keeps a record, and moves no money.": (
         "assets.confirm_attestation audit.answer audit.end audit.engage audit.raise audit.settle auth.open "
-        "bank.approve_payee "
+        "bank.approve_payee controls.restore_letter "
         "bank.make_deduction_list credit.answer directory.add_record directory.detach directory.erase "
         "directory.propose_contacts directory.set_identity directory.set_pepper lending.give_reason "
         "members.apply members.certify members.reactivate sched.retry surplus.note voting.be_clerk"

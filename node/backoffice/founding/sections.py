@@ -80,6 +80,7 @@ _FORM_2: Final = {
 _FORM_3: Final = {
     **_FORM_2,
     "controls": 2,
+    "recovery": 2,
     "bank": 2,
     "registry": 3,
 }

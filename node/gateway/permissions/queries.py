@@ -121,6 +121,7 @@ QUERIES: Final = {
     "controls_acceptedPairs": MEMBERS_AND_OFFICERS,
     "controls_allKeys": Access(offices=(ANY_OFFICE,), log=Log.NEVER, if_books_public=True),
     "controls_amounts": MEMBERS_AND_OFFICERS,
+    "controls_ballotDesks": MEMBERS_AND_OFFICERS,
     "controls_board": MEMBERS_AND_OFFICERS,
     "controls_cashCeiling": MEMBERS_AND_OFFICERS,
     "controls_duties": MEMBERS_AND_OFFICERS,

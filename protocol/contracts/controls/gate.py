@@ -47,6 +47,7 @@ class Attempt:
         waited: seconds for which the request has had enough approvals.
         is_for_board: it runs as the founding account, so every call needs a resolution.
         wait: the longest waiting period that is not over, in seconds.
+        filed: the time at which the request was filed.
         number: of the request; 0 in a trial.
         reclaims: what its reversals take back, which the queue holds while the request waits.
     """
@@ -56,6 +57,7 @@ class Attempt:
     is_for_board: bool
     needs: list[Need] = field(default_factory=list)
     wait: int = 0
+    filed: int = 0
     number: int = 0
     reclaims: list[Reclaim] = field(default_factory=list)
 

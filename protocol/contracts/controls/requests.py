@@ -303,7 +303,11 @@ def _attempt(ctx: Context, number: int, row: Request) -> tuple[Outcome, Attempt]
     REQUESTS.delete(view, REQUESTS.key(number))  # so that its own calls cannot run it a second time
     waited = outer.time - row.signed_at if row.signed_at else 0
     attempt = Attempt(
-        (row.maker, *row.approvals), waited, is_for_board=row.account != row.maker, number=number
+        (row.maker, *row.approvals),
+        waited,
+        is_for_board=row.account != row.maker,
+        filed=row.filed,
+        number=number,
     )
     inner = outer.enter(crypto.sha256(codec.encode(("request", number))), (row.account,), waited=row.waited)
     inner.attempt, inner.job = attempt, None  # its calls may schedule jobs, as they could in a transaction

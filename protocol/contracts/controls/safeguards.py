@@ -11,7 +11,9 @@ from protocol.contracts.controls.amount_changes import (
     follow_teller,
     follow_tiers,
 )
+from protocol.contracts.controls.barred_letters import check_refutation
 from protocol.contracts.controls.bylaws import get_cash_ceiling, is_pair_accepted
+from protocol.contracts.controls.counter_sums import clear_slips
 from protocol.contracts.controls.errors import ControlsError
 from protocol.contracts.controls.events import StopEnded, Waived
 from protocol.contracts.controls.freezes import note_freeze
@@ -128,12 +130,14 @@ def _note_recovery(ctx: Context, is_recovered: Value, account: Address) -> None:
 BEFORE: Final[dict[str, Callable[..., None]]] = {
     "assets.set_cashier": _check_teller,
     "members.grant_role": _check_grant,
+    "members.refute_death": check_refutation,
     "treasury.set_tiers": follow_tiers,
 }
 """Checks that are given the context and the arguments."""
 
 AFTER: Final[dict[str, Callable[..., None]]] = {
     "assets.freeze": note_freeze,
+    "assets.count_cash": clear_slips,
     "controls.set_limits": follow_bylaw,
     "controls.reset_limits": follow_repeal,
     "directory.set_contacts": record_signed_contacts,

@@ -3,6 +3,7 @@
 from typing import Annotated, Final, TypeAlias
 
 from protocol.contracts import auth
+from protocol.contracts.letters import DESK as DESK
 from protocol.contracts.members.errors import MembersError
 from protocol.contracts.open_book import check_arrived
 from protocol.params import ROLE_NAME_BYTES_MAX
@@ -19,8 +20,6 @@ ID: Final = ContractId(17)
 
 BOARD: Final = "board"
 REGISTRAR: Final = auth.REGISTRAR
-DESK: Final = "desk"
-"""The role of the tellers who countersign activation letters."""
 
 
 class MemberKind(Choice):

@@ -4,6 +4,8 @@ from typing import Annotated
 
 from protocol import codec, crypto
 from protocol.contracts import activity, auth, policies
+from protocol.contracts.controls_rules import ControlsRules
+from protocol.contracts.letters import drop_desk
 from protocol.contracts.members.roles import guards_delayed
 from protocol.contracts.multisig.errors import MultisigError
 from protocol.contracts.multisig.records import (
@@ -308,6 +310,8 @@ def _is_enough(ctx: Context, row: Pending, policy: Policy) -> bool:
         return False
     if activity.is_dormant(ctx.view, row.account, ctx.environment.time):
         policy = policies.drop_roles(policy)  # as in a transaction, where no teller signs for it either
+    elif ControlsRules.of(ctx).counter_transactions:
+        policy = drop_desk(policy)  # A teller signs for a member only under the rules of the counter.
     return is_met(ctx.registry, ctx.view, policy, row.approvals)
 
 

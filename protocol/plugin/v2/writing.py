@@ -85,8 +85,14 @@ class Ctx(QueryCtx):
         return self._ctx.environment.system == GOV.name
 
     def has_signed(self, address: Address) -> bool:
-        """Return whether an account is among those who signed this program."""
-        return address in self._ctx.environment.actors
+        """Return whether an account is among those who signed this program.
+
+        An activation letter signs only for the calls that its own account makes.
+        """
+        environment = self._ctx.environment
+        return address in environment.actors and (
+            address == self._ctx.actor or address not in environment.at_counter
+        )
 
     def need_member(self, address: Address) -> None:
         """Fail unless an account is that of an active member."""

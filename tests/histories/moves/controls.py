@@ -2,6 +2,7 @@
 
 from protocol.contracts.acts import DutyKind
 from protocol.contracts.controls.records import REQUESTS
+from protocol.contracts.members.records import MEMBERS
 from tests.histories.declare import Moves
 from tests.histories.values import OFFICES
 from tests.protocol.contracts.controls.test_queue_histories import check_queue
@@ -31,6 +32,22 @@ def handle_request(history):
         )
         by = history.pick(*involved)
         history.call(f"controls.{method}", by=by, request=number, hash=request.hash)
+
+
+@moves.add("stop_letter", "restore_letter", weight=0.2)
+def lose_a_letter(history):
+    account = history.member()
+    history.call("controls.stop_letter", account=account)
+    yield DAY
+    history.call("controls.restore_letter", account=account)
+
+
+@moves.add("cancel_death", weight=0.1)
+def cancel_a_death(history):
+    if found := history.pick_row(MEMBERS):
+        history.call("members.report_death", member=found[0])
+        yield 10 * DAY
+        history.call("controls.cancel_death", member=found[0])
 
 
 @moves.add("stop", "lift", weight=0.5)

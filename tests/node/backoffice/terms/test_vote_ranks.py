@@ -27,7 +27,7 @@ RANKS = {
     Loss.NO_MONEY: """
         members.grant_role members.revoke_role members.announce_expulsion members.expel members.admit
         members.lift_suspension voting.set_calendar controls.stop controls.lift controls.mark
-        controls.confirm_keys""",
+        controls.confirm_keys controls.restore_letter controls.cancel_death""",
     Loss.WITHIN_THE_BYLAWS: """
         assets.create assets.set_status assets.set_cashier assets.set_custodian assets.lift_freeze
         lending.approve lending.reject lending.reschedule lending.create_product lending.close_product

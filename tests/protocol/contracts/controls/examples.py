@@ -109,6 +109,7 @@ def list_examples(coop, made, who):
         "charges.waive": (*made.owed, 1),
         "controls.reject": (made.request,),
         "controls.review": (coop.height, DOC),
+        "controls.stop_letter": (member,),
         "controls.stop": (teller, False),
         "directory.add_record": (puppet, DOC, DOC),
         "directory.detach": (DOC,),

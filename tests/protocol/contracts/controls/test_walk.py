@@ -39,7 +39,14 @@ BY_THE_BOARD = (DutyKind.RESOLUTION, DutyKind.STREAM)
 
 ALONE = {
     "member": set(),
-    "cashier": {"assets.cash_in", "assets.confirm_cash", "assets.draw", "teller.confirm", "teller.deposit"},
+    "cashier": {
+        "controls.stop_letter",
+        "assets.cash_in",
+        "assets.confirm_cash",
+        "assets.draw",
+        "teller.confirm",
+        "teller.deposit",
+    },
     "custodian": {"assets.attest", "assets.settle"},
     "registrar": {
         "auth.open",
@@ -92,6 +99,7 @@ WITHOUT_EXAMPLE = {
     "assets.confirm_attestation": "the auditor only lets cash-in resume",
     "assets.freeze": "the compliance officer moves no money",
     "controls.change_keys": "it takes three officers, which test_confirmed_keys.py shows",
+    "controls.restore_letter": "it needs a stopped letter; test_counter.py tries it with one teller",
     "credit.answer": "the assessor changes a score, within the product's limit of automatic loans",
     "credit.attest": "as credit.answer",
     "directory.attach": "any officer files a note, which the tests of the directory try for each",

@@ -108,7 +108,7 @@ def upload_change(registrar: Reader, who: int | Address, changes: Mapping[str, A
     upload = registrar.call(
         "directory_putRecord", account=record["account"], details=details, contacts=contacts, **previous
     )
-    if not upload["calls"]:
+    if not upload["calls"] and not upload["request"]:
         why = _("the record already has these values.")
         raise _not_changed(why, _("see it with: coop directory show"), "directory.unchanged")
     return dict(upload)

@@ -46,16 +46,22 @@ Consent: TypeAlias = Literal["given", "awaited", "withdrawn"]
 Verb: TypeAlias = Literal["on", "off", "show", "suspended"]
 LanguageName: TypeAlias = Annotated[str, msgspec.Meta(pattern="^[a-z]{2,3}(_[a-z0-9]{2,8})?$")]
 """The name of a catalogue. A notifier that lacks the catalogue writes in English."""
+DebitLimit: TypeAlias = Annotated[int, msgspec.Meta(ge=0, le=(1 << 63) - 1)]
 T = TypeVar("T")
 
 
 class Contact(msgspec.Struct, frozen=True):
-    """Where the letters of an account go; with `has_detail` they say amounts and titles."""
+    """Where the letters of an account go; with `has_detail` they say amounts and titles.
+
+    Args:
+        debits_above: larger debits are reported, in minor units of the co-op's first currency; None: none is.
+    """
 
     channel: Channel
     address: str
     language: LanguageName = "en"
     has_detail: bool = False
+    debits_above: DebitLimit | None = None
 
     @property
     def is_valid(self) -> bool:

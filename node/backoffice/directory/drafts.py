@@ -95,13 +95,16 @@ def changes_identity(current: Current[Details], details: Details) -> bool:
     return current.value is None or not is_same_identity(current.value, details)
 
 
-def draft_record(account: Address, current: Current[Details], details: Details) -> Draft:
-    """Draft the change of a record; the draft is empty if nothing changes."""
+def draft_record(
+    account: Address, current: Current[Details], details: Details, *, is_requested: bool = False
+) -> Draft:
+    """Draft the change of a record, or its request; the draft is empty if nothing changes."""
     if details == current.value:
         return Draft()
     item = _make_version(account, EntryKind.RECORD, details, current)
     method = methods.set_identity if changes_identity(current, details) else methods.set_record
-    return Draft([item], [DraftCall(method, (account, current.commitment, item.compute_commitment()))])
+    calls = [DraftCall(method, (account, current.commitment, item.compute_commitment()))]
+    return Draft([item], request=calls) if is_requested else Draft([item], calls)
 
 
 def draft_contacts(account: Address, current: Current[Contacts], contacts: Contacts) -> Draft:
@@ -127,16 +130,21 @@ def _make_version(account: Address, kind: int, value: V, current: Current[V] | N
 
 
 def _list_changes(current: Current[Any], after: dict[str, Any]) -> tuple[Change, ...]:
+    before = after if current.value is None else asdict(current.value)
+    return (*list_differences(before, after), *current.changes)[:CHANGES_MAX]
+
+
+def list_differences(before: dict[str, Any], after: dict[str, Any]) -> list[Change]:
+    """List the fields in which two versions differ."""
+
     def write(value: str | tuple[str, ...]) -> str:
         return value if isinstance(value, str) else ", ".join(value)
 
-    before = after if current.value is None else asdict(current.value)
-    made = [
+    return [
         Change(camel(name), write(before[name]), write(value))
         for name, value in after.items()
         if value != before[name]
     ]
-    return (*made, *current.changes)[:CHANGES_MAX]
 
 
 def draft_note(account: Address | None, text: str, topic: str = "") -> Draft:

@@ -3,7 +3,7 @@
 This file applies the rule to the disk and lists what is missing. The daemon fetches that from other nodes.
 """
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Container, Iterable, Sequence
 from itertools import islice
 from typing import Final
 
@@ -108,10 +108,10 @@ class Replica:
                 self.vault.wipe_upload(commitment)
         self._erased.clear()
 
-    def wipe_old_uploads(self, now: int) -> None:
-        """Wipe the uploads that no transaction has named in time."""
+    def wipe_old_uploads(self, now: int, requested: Container[bytes] = ()) -> None:
+        """Wipe the uploads that no transaction has named in time, except those that open requests name."""
         for commitment, time in self.vault.list_uploads().items():
-            if time + UPLOAD_SECONDS <= now:
+            if time + UPLOAD_SECONDS <= now and commitment not in requested:
                 self.vault.wipe_upload(commitment)
 
     def list_missing(self) -> list[tuple[Address, Hash32]]:

@@ -11,7 +11,12 @@ from typing import Any, Final
 from node.backoffice.directory.details import read_phone
 from node.backoffice.notifier.database import NoticeBook, Rank, Source, Subscriber
 from node.backoffice.notifier.settings import NotifySettings
-from node.backoffice.notifier.templates import Sender, write_confirmation, write_contact_change
+from node.backoffice.notifier.templates import (
+    Sender,
+    write_alerts_reduced,
+    write_confirmation,
+    write_contact_change,
+)
 from node.common.host_names import encode_mail_domain
 from node.wallet.notice_links import LINK_PATH, Action, Link
 from node.wallet.subscription import CONFIRMATION, Channel, Consent, Contact
@@ -67,6 +72,9 @@ class Addresses:
             consent = "withdrawn"
         elif self._needs_confirmation(account, contact):
             consent = "awaited"
+        if (old := book.find_subscriber(account)) and _reduces_alerts(old.contact, contact):
+            warning = write_alerts_reduced(secrets.token_hex(16), old.contact, sender)
+            book.add_addressed(account, f"alerts {time_ms}: reduced", warning, Rank.URGENT, sender.now)
         book.put_contact(account, contact, time_ms, key_version, source, consent)
         if consent == "awaited" and (new := book.find_subscriber(account)):
             link = self.make_link(Action.CONFIRM, new)
@@ -96,6 +104,15 @@ class Addresses:
                 # A change of keys that is not told yet stays news at the new address.
                 version = old.key_version if old else file["keyVersion"]
                 self.put(account, contact, sender.now * 1_000, version, Source.DIRECTORY, sender)
+
+
+def _reduces_alerts(old: Contact, new: Contact | None) -> bool:
+    """Return whether an address will hear of fewer debits. A false page would arrange that before it pays."""
+    if old.debits_above is None:
+        return False
+    if new is None or new.debits_above is None:
+        return True
+    return new.debits_above > old.debits_above or (new.channel, new.address) != (old.channel, old.address)
 
 
 def _list_contacts(contacts: Mapping[str, Any], channels: Iterable[Channel], language: str) -> list[Contact]:

@@ -106,6 +106,7 @@ class Subscriber(NamedTuple):
     Args:
         refusal: the reply for which the address is suspended; empty if it is not.
         link: the random name of the address in the links of its mails.
+        time_ms: when the address was given.
     """
 
     account: str
@@ -114,6 +115,7 @@ class Subscriber(NamedTuple):
     consent: Consent = "given"
     refusal: str = ""
     link: bytes = b""
+    time_ms: int = 0
 
     def wants(self, item: dict[str, Any]) -> bool:
         """Return whether an item of the account's list is to be told; a security warning needs no consent."""
@@ -167,7 +169,8 @@ class NoticeBook:
     def find_subscriber(self, account: str) -> Subscriber | None:
         """Return where the letters of an account go."""
         query = (
-            "SELECT box, key_version, consent, refusal, link FROM contacts WHERE account = ? AND box NOT NULL"
+            "SELECT box, key_version, consent, refusal, link, time_ms FROM contacts "
+            "WHERE account = ? AND box NOT NULL"
         )
         row = self.db.execute(query, (account,)).fetchone()
         if row is None:

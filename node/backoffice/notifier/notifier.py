@@ -109,6 +109,8 @@ class Notifier:
         # A node that lags would call for what is paid.
         self._last_rank = Rank.URGENT if is_quiet or not setup["isLive"] else max(Rank)
         changed = [account for account, stamp in changes["few"].items() if self._few.get(account) != stamp]
+        moved = filter(None, map(self._book.find_subscriber, changes.get("moved", ())))
+        changed += [one.account for one in moved if one.contact.debits_above is not None]
         with self._book.db:
             self._save_operator(format_address(OPERATORS, setup["hrp"]))
             if changes["accounts"] is None or changes["many"] != self._many:
@@ -140,10 +142,7 @@ class Notifier:
         """Ask for lists and note them; returns of each the items that are to be told, by name."""
         if not subscribers:
             return []
-        readers = [
-            {"address": one.account, "keyVersion": one.key_version, "language": one.contact.language}
-            for one in subscribers
-        ]
+        readers = list(map(_describe_reader, subscribers))
         lists = [
             {
                 f"{item['kind']} {item['subject']}: {item['stage']}": item
@@ -272,7 +271,7 @@ class Notifier:
             reply = Reply(suspended=self._book.list_suspended() if request["isRegistrar"] else None)
         elif accounts == [signer]:
             reply = self._serve_member(request, wish)
-        elif wish.verb == "on" and not any(one.has_detail for one in usable):
+        elif wish.verb == "on" and not any(one.has_detail or one.debits_above is not None for one in usable):
             reply = self._serve_registrar(request, wish)
         else:
             return b""
@@ -309,16 +308,30 @@ class Notifier:
         return Reply(kept=kept)
 
     def _warn_old_address(self, account: str, key_version: int) -> None:
-        """Keep a change of keys for the address that goes: who took the account would silence it first."""
+        """Keep warnings for the address that goes: who took the account would silence them first."""
         book, old = self._book, self._book.find_subscriber(account)
-        if old is None or old.key_version >= key_version:
+        if old is None or (old.key_version >= key_version and old.contact.debits_above is None):
             return
         (items,) = self._read_lists([old])
         if names := [name for name in book.list_waiting(account) if items[name]["isUrgent"]]:
-            letter, name = self._write(old, names, items), f"key {key_version}: previous address"
+            letter = self._write(old, names, items)
+            subject = f"key {key_version}" if old.key_version < key_version else f"alerts {letter.id[:16]}"
+            name = f"{subject}: previous address"
             with book.db:
                 book.add_addressed(account, name, letter, Rank.URGENT, self._sender.now)
                 book.set_state(account, names, State.TOLD)
+
+
+def _describe_reader(subscriber: Subscriber) -> dict[str, Any]:
+    contact = subscriber.contact
+    reader = {
+        "address": subscriber.account,
+        "keyVersion": subscriber.key_version,
+        "language": contact.language,
+    }
+    if contact.debits_above is None:
+        return reader
+    return reader | {"debitsAbove": contact.debits_above, "debitsSince": subscriber.time_ms // 1_000}
 
 
 def _rank(item: dict[str, Any]) -> Rank:

@@ -48,7 +48,9 @@ def write_letter(
 ) -> Notification:
     """Write one notification about some items of `member_getDue`."""
     name, soonest = format_line(sender.name), min(item["time"] for item in items)
-    if any(item["isUrgent"] for item in items):
+    if all(item["kind"] == "debit alert" for item in items):
+        subject, unsubscribe = _("Money has left your account at {name}", name=name), ""
+    elif any(item["isUrgent"] for item in items):
         subject, unsubscribe = _("Something at {name} needs your attention now", name=name), ""
     elif all(item["kind"] in PAYMENT_KINDS for item in items):
         subject = _("There is news about a payment at {name}", name=name)
@@ -110,6 +112,16 @@ def write_contact_change(letter_id: str, to: Contact, sender: Sender) -> Notific
     """Write the warning to a phone number or an address that a registrar replaces."""
     name = format_line(sender.name)
     subject = _("Your contact details at {name} are being changed", name=name)
+    return _write_warning(letter_id, to, subject)
+
+
+def write_alerts_reduced(letter_id: str, to: Contact, sender: Sender) -> Notification:
+    """Write the warning to an address that will get fewer alerts of debits, or none."""
+    subject = _("Your debit alerts at {name} were reduced or turned off", name=format_line(sender.name))
+    return _write_warning(letter_id, to, subject)
+
+
+def _write_warning(letter_id: str, to: Contact, subject: Message) -> Notification:
     text = _("{subject}. If you did not ask for that, tell the co-op at once.", subject=subject)
     footer = _("We never ask for a key or a recovery phrase.")
     return Notification(letter_id, to, *[one.render(to.language) for one in (subject, text, footer)])

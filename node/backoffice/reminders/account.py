@@ -8,6 +8,7 @@ from node.backoffice.reminders.cash import list_undone
 from node.backoffice.reminders.debts import list_debts
 from node.backoffice.reminders.guarantee_requests import find_member_to_tell, list_guarantee_requests
 from node.backoffice.reminders.leaving import list_exit
+from node.backoffice.reminders.records import find_change_time, list_record_change
 from node.backoffice.reminders.reminder import Reminder, StateAtTime
 from node.common.i18n.dates import say_day
 from node.common.i18n.message import _
@@ -16,6 +17,7 @@ from protocol.contracts import auth, recovery, sched
 from protocol.contracts.activity import ACTIVITY, find_activity
 from protocol.contracts.assets.receipts import RECEIPTS, ReceiptState
 from protocol.contracts.charging.records import MONTHS_OF, get_charge, list_in_force
+from protocol.contracts.directory.records import ENTRIES, EntryKind
 from protocol.contracts.job_recovery import list_quarantined
 from protocol.contracts.lending import records as lending
 from protocol.contracts.lending.posting import open_book
@@ -77,6 +79,10 @@ def list_owners(view: View, changed: Iterable[bytes]) -> Iterator[Address]:
         elif key.startswith(RECEIPTS.prefix):
             if (receipt := RECEIPTS.get(view, key)) and receipt.state >= ReceiptState.REFUNDED:
                 yield receipt.member
+        elif key.startswith(ENTRIES.prefix):
+            owner, kind, __ = ENTRIES.parts(key)
+            if kind == EntryKind.RECORD and find_change_time(view, owner):
+                yield owner
         elif key.startswith(ASKERS.prefix):
             yield get_member(view, ASKERS.parts(key)[1]).account
         elif key.startswith(REQUESTS.prefix):
@@ -113,6 +119,10 @@ def _list_key_changes(at: StateAtTime, owner: Owner) -> Iterator[Reminder]:
     if owner.key_version is not None and version > owner.key_version:
         text = _("The keys of this account were changed. If that was not you, tell a teller at once")
         yield Reminder("key", str(version), "changed", text, is_urgent=True)
+
+
+def _list_record_change(at: StateAtTime, owner: Owner) -> Iterator[Reminder]:
+    return list_record_change(at, owner.account)
 
 
 def _list_restrictions(at: StateAtTime, owner: Owner) -> Iterator[Reminder]:
@@ -302,6 +312,7 @@ def _list_new_charges(at: StateAtTime, owner: Owner) -> Iterator[Reminder]:
 
 _SOURCES: Final = (
     _list_key_changes,
+    _list_record_change,
     _list_restrictions,
     _list_dormancy,
     _list_undone_cash,

@@ -43,10 +43,9 @@ def _warn_subjects(number: int, row: Request, needs: list[Need]) -> Iterator[Sha
     ascending = sorted(needs, key=lambda one: (one.may_object, one.duty == DutyKind.MEMBER_STATUS))
     gravest = {need.parties[0]: need for need in ascending if need.parties}
     for subject, need in gravest.items():
-        if need.duty == DutyKind.CONTACT_CHANGE:
+        if need.duty == DutyKind.CONTACT_CHANGE and need.may_object:
             text = _(
-                "Request {n} changes your phone number, email or bank account. Reject it if you did not ask "
-                "for that",
+                "Request {n} changes your personal or contact details. Reject it if you did not ask for that",
                 n=number,
             )
             command, facts = f"coop approvals reject {number}", {"request": number}

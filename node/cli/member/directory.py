@@ -17,7 +17,8 @@ from node.cli.member.kyc import open_register
 from node.cli.member.member_session import session, tr
 from node.cli.member.workflows import TerminalSender
 from node.client import directory
-from node.client.json_values import from_hex
+from node.client.instructions import list_calls, name_call
+from node.client.json_values import from_hex, to_hex
 from node.client.sender import Sender
 from node.common.failure import Failure
 from node.common.i18n.columns import pad
@@ -51,6 +52,7 @@ _STATES: Final = {
     "missing": _("This node lacks a part of the record, and is fetching it."),
     "erased": _("The record has been erased."),
 }
+_CHANGING: Final = ("directory.set_record", "directory.set_identity", "directory.set_contacts")
 _LABEL_COLUMNS: Final = 14
 
 
@@ -125,9 +127,9 @@ def show(who: str = "", /) -> None:
     record = actor.signer.fetch_record(_find_person(actor, who))
     lines = [tr(_STATES[record["state"]])] if record["state"] in _STATES else []
     lines += _format_fields({**(record["details"] or {}), **(record["contacts"] or {})})
-    if record["proposedContacts"] is not None:
-        lines.append(tr("These contact details wait for approval:"))
-        lines += [f"  {line}" for line in _format_fields(record["proposedContacts"])]
+    for pending in record.get("pending", ()):
+        lines.append(tr("Request {n} waits for a second officer, and would change:", n=pending["request"]))
+        lines += [f"  {line}" for line in _format_pending(pending["changes"])]
     for change in [one for one in record["changes"] if one["field"] in _LABELS]:
         time, author = actor.words.format_time(change["time"]), change["authorName"] or change["author"]
         text = _('{time}  {author} changed {field} from "{old}" to "{new}"')
@@ -146,6 +148,29 @@ def show(who: str = "", /) -> None:
     if record["keepUntil"] is not None:
         lines.append(tr("It can be erased after {time}.", time=actor.words.format_time(record["keepUntil"])))
     session.terminal.show(record, "\n".join(lines))
+
+
+def describe_record_changes(actor: Actor, program: bytes) -> list[str]:
+    """Say which fields of which records the calls of a request would change."""
+    lines = []
+    for call in filter(None, map(name_call, list_calls(program))):
+        match call.arguments:
+            case {"account": bytes(account), "commitment": bytes(commitment)} if call.name in _CHANGING:
+                record = directory.call_if_there(actor.signer, "directory_getRecord", account=account) or {}
+                pending = {one["commitment"]: one["changes"] for one in record.get("pending", ())}
+                lines += _format_pending(pending.get(to_hex(commitment)))
+    return lines
+
+
+def _format_pending(changes: list[dict[str, str]] | None) -> list[str]:
+    if changes is None:
+        return [tr("This node cannot show the new details. Approve them only where you can read them.")]
+    return [
+        format_line(tr('{field}: from "{old}" to "{new}"', **{**one, "field": _LABELS[one["field"]]}))
+        if one["field"] in _LABELS
+        else tr("The photo or the signature is replaced. Compare the pictures in the back office.")
+        for one in changes
+    ]
 
 
 def _format_fields(values: dict[str, Any]) -> list[str]:
@@ -177,7 +202,7 @@ def edit(
 ) -> None:
     """Enter a person or change their record, as a registrar. An empty value clears a field.
 
-    A changed phone number, email address or bank account takes a second officer, or two days.
+    Any change of an existing record takes a second officer.
 
     Args:
         who: Member number, contact or address.
@@ -217,7 +242,7 @@ def edit(
     if upload["changesIdentity"]:
         lines.append(tr("Their identity must then be verified again: coop kyc verify"))
     if upload["request"]:
-        lines.append(tr("The new contact details count once a second officer approves, or after two days."))
+        lines.append(tr("The change is filed for a second officer's approval, and the member is told."))
     calls = tuple(directory.read_upload(actor.signer, upload))
     show_receipt(act(actor, calls, dry_run=dry_run, said="\n".join(lines)), actor.words)
 

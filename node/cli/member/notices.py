@@ -18,7 +18,7 @@ from node.common.i18n.catalogue import list_languages
 from node.common.i18n.message import Message, _
 from node.common.i18n.shared_messages import SENTENCE, SENTENCE_ABOUT
 from node.common.journal.memo_text import format_line
-from node.common.parsing import BadInput, fold_name, normalise, read_file, read_number
+from node.common.parsing import BadInput, fold_name, normalise, parse_amount, read_file, read_number
 from node.wallet.subscription import (
     CHANNELS,
     CONFIRMATION,
@@ -49,16 +49,21 @@ notify_app = App(name="notify", help="Receive notifications by e-mail or phone w
 
 
 @notify_app.command(name="on")
-def turn_on(channel: Channel, address: str, /, *, detail: bool = False) -> None:
+def turn_on(channel: Channel, address: str, /, *, detail: bool = False, debits_above: str = "") -> None:
     """Send your contact address, encrypted, to this node's notifier; it is never stored on the ledger.
 
     Args:
         channel: mail, sms for text messages, or webhook for another service that the operator has set up.
         address: Your e-mail address or phone number.
         detail: Include amounts and titles in notifications; other people may be able to read them.
+        debits_above: Also report each debit above this amount at once, as in 5000; 0 reports every debit.
     """
     actor = open_actor()
     contact = _make_contact(channel, address, session.terminal.language, has_detail=detail)
+    if debits_above:
+        asset = actor.words.find_asset("")
+        minor = parse_amount(debits_above, asset.decimals, asset.symbol, may_be_zero=True)
+        contact = msgspec.structs.replace(contact, debits_above=minor)
     _show(actor, _send_request(actor, "on", {actor.account: contact}).holding)
 
 
@@ -263,6 +268,9 @@ def _show(actor: Actor, holding: Holding | None) -> None:
         lines = [tr("Notifications are sent to {to}", to=format_line(holding.contact.address))]
         if holding.contact.has_detail:
             lines.append(tr("They include amounts and titles."))
+        if (above := holding.contact.debits_above) is not None:
+            amount = actor.words.format_amount(above, actor.words.find_asset("").number)
+            lines.append(tr("You are told of each debit above {sum}.", sum=amount))
         if holding.is_from_registrar:
             lines.append(tr("A registrar provided this address."))
         if holding.consent in _CONSENT_TEXTS:

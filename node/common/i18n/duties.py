@@ -20,7 +20,7 @@ DUTY_NAMES: Final = {
     "appointment": _("appointment", "duty"),
     "staff_stop": _("stop of an employee", "duty"),
     "elected_stop": _("stop of an elected officer", "duty"),
-    "contact_change": _("change of phone or email", "duty"),
+    "contact_change": _("change of a member's record", "duty"),
     "pay_out": _("batch of pay-outs", "duty"),
     "record": _("bookkeeping record", "duty"),
     "bank_credit": _("credit from the bank", "duty"),

@@ -12,6 +12,7 @@ from typing import Final
 import trio
 
 from node.backoffice.directory.items import Item
+from node.backoffice.directory.pending import collect_pending_commitments
 from node.backoffice.directory.reading import list_directory_nodes
 from node.backoffice.directory.replica import Replica
 from node.backoffice.directory.vault import DirectoryVault, derive_vault_key
@@ -181,9 +182,16 @@ class DirectoryKeeper:
             self._height, self.is_serving = head.height, True
         self._count_missing()
         if (now := self._now()) >= self._tidy_at:
-            await trio.to_thread.run_sync(self._replica.wipe_old_uploads, now)
+            await trio.to_thread.run_sync(self._tidy, now)
             self._tidy_at = now + TIDY_SECONDS
         return await self._fetch()
+
+    def _tidy(self, now: int) -> None:
+        with self._store.view() as state:
+            view = View(state)
+            # A request may have run since the last step, so its upload is filed first, in the same state.
+            if self._replica.follow(view, self._store.head().time_ms):
+                self._replica.wipe_old_uploads(now, collect_pending_commitments(view))
 
     async def _leave(self) -> None:
         self.is_serving, self._replica, self._round = False, Replica(self._vault), []

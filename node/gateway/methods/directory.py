@@ -9,6 +9,7 @@ import msgspec
 from node.backoffice.audit.finding_text import FINDING_TOPIC
 from node.backoffice.directory.details import FIELD_CHARS_MAX, Contacts, Details
 from node.backoffice.directory.items import CHANGES_MAX, Document, Original
+from node.backoffice.directory.pending import compare, list_pending
 from node.backoffice.directory.reading import Files, find_document, find_member_number
 from node.backoffice.directory.search import read_member_number
 from node.client.json_values import from_hex, parse_network_address, to_hex
@@ -140,6 +141,22 @@ class DirectoryChange(Form):
     new: str
 
 
+class DirectoryDifference(Form):
+    """A field with its present and its proposed value."""
+
+    field: str
+    old: str
+    new: str
+
+
+class DirectoryPending(Form):
+    """A version that a request would put into effect. `changes` is nil if this node lacks that version."""
+
+    request: int
+    commitment: str
+    changes: list[DirectoryDifference] | None
+
+
 class DirectoryRecord(Form):
     """A person's record with its last changes, newest first.
 
@@ -159,6 +176,7 @@ class DirectoryRecord(Form):
     notes: int = 0
     attachments: int = 0
     keep_until: int | None = None
+    pending: list[DirectoryPending] = msgspec.field(default_factory=list)
 
 
 async def get_record(call: Call, params: DirectoryRecordParams) -> DirectoryRecord:
@@ -200,6 +218,10 @@ def _fill(call: Call, files: Files, account: Address, record: DirectoryRecord) -
     record.commitment, record.details = to_hex(details.commitment), details.value
     record.contacts_commitment, record.contacts = to_hex(contacts.commitment), contacts.value
     record.proposed_contacts = None if proposed is None else proposed.value
+    for version in list_pending(files.view, account):
+        differences = compare(files, version)
+        shown = None if differences is None else list(map(DirectoryDifference.of, differences))
+        record.pending.append(DirectoryPending(version.request, to_hex(version.commitment), shown))
     changes = sorted((*details.changes, *contacts.changes), key=lambda one: -one.time)[:CHANGES_MAX]
     authors = {author: files.find_details(Address(author)) for author in {one.author for one in changes}}
     for change in changes:

@@ -39,6 +39,7 @@ from node.gateway.schemas import Form
 from node.gateway.service import Call
 from node.wallet.kyc_vault import PEPPER_BYTES, plain_number
 from protocol.contracts import auth
+from protocol.contracts.controls_rules import ControlsRules
 from protocol.contracts.directory.entries import find_entry
 from protocol.contracts.directory.records import COOP, EntryKind
 from protocol.contracts.members.records import find_by_account
@@ -156,7 +157,8 @@ async def put_record(call: Call, params: DirectoryPutRecordParams) -> DirectoryR
         if record is None or current is None:
             draft = drafts.draft_new_record(account, details, contacts)
         else:
-            draft = drafts.draft_record(account, record, details)
+            is_requested = ControlsRules.after(files.view).checked_records
+            draft = drafts.draft_record(account, record, details, is_requested=is_requested)
         commitment = to_hex(draft.items[0].compute_commitment()) if draft.items else params.previous
         if current is not None:
             draft += drafts.draft_contacts(account, current, contacts)

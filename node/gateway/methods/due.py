@@ -17,6 +17,7 @@ from node.common.i18n.message import _
 from node.common.i18n.translation import translate
 from node.common.ipc.messages import AskPeers, Peers
 from node.common.rpc_errors import RpcFailure
+from node.gateway.debit_alerts import list_debits, list_moved
 from node.gateway.dispatch import Method
 from node.gateway.methods.param_types import AddressParam, HeightParam, Params
 from node.gateway.methods.tills import list_uncounted
@@ -24,7 +25,7 @@ from node.gateway.permissions.common import OWN_ADDRESS, WHOLE_LEDGER
 from node.gateway.schemas import Form
 from node.gateway.seizure_notices import list_seizures
 from node.gateway.service import Call
-from node.wallet.subscription import LanguageName
+from node.wallet.subscription import DebitLimit, LanguageName
 from protocol import crypto
 from protocol.contracts.assets.records import get_asset
 from protocol.contracts.auth import holds_role
@@ -46,9 +47,11 @@ class DueParams(Params):
 
 
 class Reader(DueParams):
-    """An account, and the language of its list."""
+    """An account, the language of its list, and above which amount and since when debits are listed."""
 
     language: LanguageName = "en"
+    debits_above: DebitLimit | None = None
+    debits_since: Annotated[int, msgspec.Meta(ge=0, lt=1 << 40)] = 0
 
 
 class ReadersParams(Params):
@@ -92,7 +95,7 @@ class DueChanges(Form):
     `accounts` are of changes to own rows, null where these are kept no longer. `few` has a stamp for each
     account with shared matters; `many` is that of the day and of what concerns all members. Who kept another
     stamp asks for those lists again. `revision` is that of the member directory, or 0 if this node does not
-    serve it.
+    serve it. `moved` are the owners of the current accounts that have changed.
     """
 
     height: int
@@ -101,6 +104,7 @@ class DueChanges(Form):
     few: dict[str, str]
     many: str
     revision: int
+    moved: list[str]
 
 
 async def get_due(call: Call, params: DueParams) -> DueList:
@@ -121,7 +125,7 @@ async def list_due(call: Call, params: ReadersParams) -> list[Any]:
 
 async def get_changes(call: Call, params: ChangesParams) -> DueChanges:
     """Say whose lists are worth asking for. Cost: the changes of the new blocks, and what is open."""
-    accounts, missing = await _list_changed(call, params.after), await _find_missing(call)
+    (accounts, moved), missing = await _list_changed(call, params.after), await _find_missing(call)
     watches = await _find_watches(call)
     few: dict[Address, list[Reminder]] = {}
     with open_moment(call) as at:
@@ -133,21 +137,23 @@ async def get_changes(call: Call, params: ChangesParams) -> DueChanges:
     many = f"{at.today} {_stamp([one.matter for one in shared if one.concerns])}"
     with call.view() as view:
         counter = COUNTER.get(view, COUNTER.key()) if call.service.directory.find_vault(view) else None
-    return DueChanges(call.height, at.now, accounts, stamps, many, counter.revision if counter else 0)
+    return DueChanges(call.height, at.now, accounts, stamps, many, counter.revision if counter else 0, moved)
 
 
-async def _list_changed(call: Call, after: int) -> list[str] | None:
+async def _list_changed(call: Call, after: int) -> tuple[list[str] | None, list[str]]:
+    """Return `accounts` and `moved` of the answer."""
     if not call.store.oldest_state() <= after <= call.height:
-        return None
-    found: set[Address] = set()
+        return None, []
+    found, moved = set[Address](), set[Address]()
     for height in range(after + 1, call.height + 1):
         changed = call.store.undo(height)
         if changed is None:
-            return None
+            return None, []
+        moved.update(list_moved(changed))
         with call.store.view() as state:
             found.update(list_owners(View(state), changed))
         await call.work.turn()
-    return sorted(map(call.name, found))
+    return sorted(map(call.name, found)), sorted(map(call.name, moved))
 
 
 def _stamp(matters: list[Reminder]) -> str:
@@ -212,6 +218,8 @@ def _make_list(
         owner = Owner(account, find_by_account(at.view, account), params.key_version)
         matters = [*list_own(at, owner), *select_shared(at.view, _get_shared(call, at, missing), owner)]
         matters += list_seizures(call, at, owner)
+        if isinstance(params, Reader) and params.debits_above is not None:
+            matters += list_debits(call.store, at, account, params.debits_above, params.debits_since)
         if holds_role(at.view, account, BOARD):
             matters += [one.matter for one in list_limits(at, watches)]
         version = get_key_version(at.view, account)

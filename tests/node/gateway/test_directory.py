@@ -7,6 +7,7 @@ import pytest
 
 from node.backoffice.directory.details import FIELD_CHARS_MAX, Contacts, Details
 from node.backoffice.directory.items import ATTACHMENT_BYTES_MAX, NOTE_CHARS_MAX, RECORD_BYTES_MAX
+from node.backoffice.directory.pending import collect_pending_commitments
 from node.client.directory_calls import read_calls
 from node.client.json_values import from_hex, to_hex
 from node.client.signers import sign_proof
@@ -20,6 +21,7 @@ from protocol.addresses import format_address
 from protocol.contracts.audit.records import Scope
 from protocol.contracts.directory.errors import DirectoryError
 from protocol.contracts.directory.records import DIRECTORY
+from protocol.vm.view import View
 from tests.node.cli.member.founded_shell import found, key_of
 from tests.node.gateway.conftest import open_gateway
 from tests.node.gateway.filled_directory import DEFINE_OFFICE, NODE, fill_directory
@@ -79,6 +81,10 @@ class Office:
                 c("controls.request", self.coop.stored(*read_calls(upload["request"], self.hrp)), False)
             )
         return self.coop.send(person(who), *calls)
+
+    def put_into_effect(self, upload):
+        """File a change as the registrar, and approve it as a teller."""
+        assert self.coop.approve(person("till"), self.sign("reg", upload).results[-1]).results == (0,)
 
     def read(self, name, who="till"):
         return self.ask(who, "directory_getRecord", account=self.at(name))
@@ -172,7 +178,8 @@ def test_of_two_simultaneous_edits_the_second_is_refused_and_shows_the_first(off
     before = office.read(TUMAINI)
     first, second = office.edit(TUMAINI, address="Kisumu"), office.edit(TUMAINI, branch="Lakeside")
     assert office.read(TUMAINI) == before, "an upload changes nothing until it is signed"
-    assert (office.sign("reg", first).code, office.sign("reg", second).code) == (0, DirectoryError.STALE)
+    office.put_into_effect(first)
+    assert office.sign("reg", second).code == DirectoryError.STALE
     stale = {"previous": before["commitment"], "previousContacts": before["contactsCommitment"]}
     again = office.ask(
         "reg", "directory_putRecord", account=before["account"], details=before["details"], **stale
@@ -209,8 +216,29 @@ def test_a_changed_phone_shows_its_author_and_the_old_value_and_kyc_stays_valid(
     )
     assert (office.find("0722000111"), office.find("0700000010"), level()) == ([10], [], 1)
     renamed = office.edit(TUMAINI, name="Tumaini Otieno")
-    assert renamed["changesIdentity"] and office.sign("reg", renamed).code == 0
+    assert renamed["changesIdentity"]
+    office.put_into_effect(renamed)
     assert (office.find("otieno"), level()) == ([10], 0)
+
+
+def test_a_new_name_waits_for_days_in_sight_of_the_approver_and_the_member_is_told_twice(office):
+    coop = office.coop
+
+    def list_warnings():
+        due = office.ask(TUMAINI, "member_getDue", address=office.at(TUMAINI))["items"]
+        return [one["kind"] for one in due if one["isUrgent"]]
+
+    request = office.sign("reg", office.edit(TUMAINI, name="Tumaini Otieno")).results[-1]
+    rejected = office.sign("reg", office.edit(TWIN, name="Somebody Else")).results[-1]
+    coop.do(person(TWIN), c("controls.reject", rejected))
+    coop.wait(5 * DAY)
+    office.keeper.replica.wipe_old_uploads(coop.time, collect_pending_commitments(View(coop.state)))
+    (pending,) = office.read(TUMAINI)["pending"]
+    assert list(map(to_hex, office.keeper.vault.list_uploads())) == [pending["commitment"]]
+    assert pending["changes"] == [{"field": "name", "old": "Tumaini Wambiro", "new": "Tumaini Otieno"}]
+    assert (office.find("otieno"), list_warnings()) == ([], ["contact_change"])
+    coop.approve(person("till"), request)
+    assert (office.find("otieno"), list_warnings(), office.read(TUMAINI)["pending"]) == ([10], ["record"], [])
 
 
 def test_a_member_cannot_search_and_sees_their_own_record_and_who_opened_it(office):

@@ -12,7 +12,7 @@ const POLL_MS = 500;
 const KEY_BYTES = 33;
 
 /**
- * @typedef {{channel: string, address: string, language: string, has_detail: boolean}} Contact
+ * @typedef {{channel: string, address: string, language: string, has_detail: boolean, debits_above?: number}} Contact
  * @typedef {{contact: Contact | null, is_from_registrar: boolean, consent: string, refusal: string}} Holding
  */
 

@@ -2,6 +2,7 @@
 import { choice, closeSheet, draft, form, openSheet, signButton, write } from '../controls.js';
 import { h } from '../dom.js';
 import { addTexts, language, t } from '../i18n.js';
+import { amount, parseAmount, plainAmount, price } from '../money.js';
 import { card, facts, hint } from '../parts.js';
 import { ask } from '../rpc.js';
 import * as TABLES from './locales/*.js';
@@ -9,6 +10,7 @@ import { askNotifier } from './request.js';
 
 addTexts(TABLES);
 
+const FIRST_ASSET = 1;
 const ADDRESS_BYTES_MAX = 254;
 const MAILBOX = /^(?!.*=\?)[\w!#$%&'*+/=?^\x60{|}~-]+(\.[\w!#$%&'*+/=?^\x60{|}~-]+)*$/;
 
@@ -37,6 +39,21 @@ async function send(verb, contact) {
   closeSheet();
 }
 
+/** A form takes null for a mistake, so an empty field is read as undefined, which the request leaves out. */
+function readDebitLimit(typed) {
+  if (!typed) return undefined;
+  const minor = parseAmount(typed, FIRST_ASSET);
+  return minor !== null && minor <= Number.MAX_SAFE_INTEGER ? Number(minor) : null;
+}
+
+const debitsField = () => ({
+  name: 'debitsAbove',
+  label: t('notifications.debitsAbove'),
+  read: readDebitLimit,
+  wrong: t('badAmount', { sum: amount(2550, FIRST_ASSET) }),
+  inputmode: 'decimal',
+});
+
 function addressForm(channels) {
   const { channel, detail } = draft;
   const option = (value) => [value, t(`notifications.by.${value}`)];
@@ -51,11 +68,12 @@ function addressForm(channels) {
     [
       channels.length > 1 && choice(t('notifications.by'), channels.map(option), channel, (to) => write('channel', to)),
       address,
+      debitsField(),
       choice(t('notifications.detail'), details, detail, (to) => write('detail', to)),
       hint(t('notifications.detailNote')),
     ],
     t('notifications.save'),
-    (typed) => send('on', { channel, address: typed.address, language: language(), has_detail: detail === 'full' }),
+    (typed) => send('on', { channel, address: typed.address, language: language(), has_detail: detail === 'full', debits_above: typed.debitsAbove }),
   );
 }
 
@@ -64,6 +82,7 @@ function turnOn(channels) {
   write('channel', channels.includes(kept?.channel) ? kept.channel : channels[0]);
   write('address', kept?.address ?? '');
   write('detail', kept?.has_detail ? 'full' : 'brief');
+  write('debitsAbove', Number.isInteger(kept?.debits_above) ? plainAmount(kept.debits_above, FIRST_ASSET) : '');
   openSheet(t('notifications.on'), () => addressForm(channels));
 }
 
@@ -73,6 +92,7 @@ function describe({ contact, is_from_registrar: isFromCoop, consent, refusal }) 
     facts(
       [t(`notifications.address.${contact.channel}`), contact.address],
       [t('notifications.detail'), t(`notifications.detail.${contact.has_detail ? 'full' : 'brief'}`)],
+      Number.isInteger(contact.debits_above) && [t('notifications.debits'), price(contact.debits_above, FIRST_ASSET)],
     ),
     h(
       refusal || consent !== 'given' ? 'p.notice' : 'p',

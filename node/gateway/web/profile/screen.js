@@ -28,20 +28,27 @@ function listFields(values) {
   return SHOWN_FIELDS.filter((field) => values[field]?.length).map((field) => [label(field), write(field)]);
 }
 
-function details({ state, member, details: own, contacts, proposedContacts }) {
+const sayChange = ({ field, old, new: now }) =>
+  PICTURES.includes(field)
+    ? label(field)
+    : t('profile.changed', { field: label(field), old: old || t('profile.empty'), now: now || t('profile.empty') });
+
+const pendingNotice = ({ changes }) =>
+  h('div.notice', h('p', t('profile.proposed')), changes?.map((one) => h('p', sayChange(one))));
+
+function details({ state, member, details: own, contacts, pending }) {
   return card(
     t('profile.onFile'),
     facts(member && [t('member'), member], ...listFields({ ...own, ...contacts })),
-    proposedContacts && h('div.notice', h('p', t('profile.proposed')), facts(...listFields(proposedContacts))),
+    pending.map(pendingNotice),
     hint(t(`profile.state.${state}`)),
   );
 }
 
-function changeRow({ time, authorName, field, old, new: now }) {
-  const values = { old: old || t('profile.empty'), now: now || t('profile.empty') };
+function changeRow({ time, authorName, ...change }) {
   return row({
     sign: icon('paper'),
-    title: PICTURES.includes(field) ? label(field) : t('profile.changed', { field: label(field), ...values }),
+    title: sayChange(change),
     note: `${date(time, 'hour')} · ${authorName ?? t('profile.officer')}`,
   });
 }

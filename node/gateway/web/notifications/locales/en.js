@@ -19,6 +19,8 @@ export const TEXTS = {
   'notifications.bad.mail': 'Enter an e-mail address such as name@mail.example.',
   'notifications.bad.sms': 'Enter a phone number such as +254 700 000000.',
   'notifications.bad.webhook': 'Enter a phone number such as +254 700 000000.',
+  'notifications.debitsAbove': 'Tell me of each debit above (optional)',
+  'notifications.debits': 'Alerts for debits above',
   'notifications.detail': 'Content',
   'notifications.detail.brief': 'Without amounts',
   'notifications.detail.full': 'With amounts',

@@ -18,6 +18,8 @@ export const TEXTS = {
   'notifications.bad.mail': '请填写邮箱，例如 name@mail.example。',
   'notifications.bad.sms': '请填写手机号，例如 +86 138 0000 0000。',
   'notifications.bad.webhook': '请填写手机号，例如 +86 138 0000 0000。',
+  'notifications.debitsAbove': '每笔支出超过这个金额时通知我（选填）',
+  'notifications.debits': '支出提醒的起点',
   'notifications.detail': '通知内容',
   'notifications.detail.brief': '不写金额',
   'notifications.detail.full': '写明金额',

@@ -23,7 +23,7 @@ export const TEXTS = {
   'profile.onFile': 'On file at the co-op',
   'profile.program': 'A program of the co-op, such as the notification service',
   'profile.proposed':
-    'A change to these contact details is waiting to take effect. If you did not ask for it, tell a teller at once.',
+    'This change is waiting to take effect. If you did not ask for it, tell a teller at once.',
   'profile.readers': 'Who opened your file',
   'profile.readersNote': 'Each server keeps its own list. If you do not know why somebody looked, ask a supervisor.',
   'profile.state.erased': 'Your personal details have been erased.',

@@ -22,7 +22,7 @@ export const TEXTS = {
   'profile.officer': '工作人员',
   'profile.onFile': '本社登记的资料',
   'profile.program': '本社的程序，例如通知服务',
-  'profile.proposed': '联系方式将改为以下内容，尚未生效。如果不是您申请的，请马上告诉柜台。',
+  'profile.proposed': '以下修改尚未生效。如果不是您申请的，请马上告诉柜台。',
   'profile.readers': '谁查看过您的档案',
   'profile.readersNote': '每台服务器各自记录。如有疑问，请询问监事。',
   'profile.state.erased': '您的个人资料已删除。',

@@ -12,6 +12,7 @@ import { describeAssignment, isAssignment } from '../bank/assigned.js';
 import { saveFile } from '../list.js';
 import { appraisalCard, overrideWarning } from '../loans/appraisal.js';
 import { compareSchedules } from '../loans/corrections.js';
+import { changesRecord, compareRecord, loadRecordChanges } from '../members/changes.js';
 import { banner, technical } from '../parts.js';
 import { person, personText } from '../people.js';
 import { mayOpen } from '../screens.js';
@@ -28,21 +29,14 @@ async function loadLoan(item) {
   return file && { file, preview, named };
 }
 
-/** The record whose proposed contact details an item would put into effect. The test run fails for any others. */
-async function loadContactChange(item, { isTested, failure }) {
-  const [made, ...more] = listMainCalls(item);
-  const isChange = made?.name === 'directory.set_contacts' && !more.length && isTested && !failure;
-  const { record } = await ask({ 'record?': isChange && ['directory_getRecord', { account: made.values.account }] });
-  return record?.proposedContacts && record;
-}
-
 /** @param {string} name such as 12 or payment-3 */
 export async function loadItem(name) {
   const detail = await call('staff_getApproval', { officer: me.address, item: name });
   if (!detail.found) return { name };
   const [item, ...carries] = await Promise.all([detail.found, ...detail.carries].map(describeItem));
-  const [loan, contactChange] = await Promise.all([loadLoan(item), loadContactChange(item, detail)]);
-  return { ...detail, name, item: { ...item, contactChange }, carries, loan };
+  const changing = !item.decision && loadRecordChanges(listMainCalls(item));
+  const [loan, recordChanges] = await Promise.all([loadLoan(item), changing]);
+  return { ...detail, name, item: { ...item, recordChanges }, carries, loan };
 }
 
 function papers({ item, documents }) {
@@ -73,16 +67,9 @@ function journalEntry({ told, accountNames }) {
   );
 }
 
-function compareContacts({ contacts, proposedContacts }) {
-  const list = ({ phones, email, accounts }) =>
-    [...phones, email, ...accounts].filter(Boolean).join(t('staff.comma')) || '–';
-  return facts([t('approvals.contacts.old'), list(contacts)], [t('approvals.contacts.new'), list(proposedContacts)]);
-}
-
 /** The calls in words with their arguments, except what the heading has said and the papers show. */
 function content(item) {
   if (!item.told || isCount(item) || item.source === 'recovery') return null;
-  if (item.contactChange) return compareContacts(item.contactChange);
   if (item.source === 'journal') return journalEntry(item);
   if (item.source === 'payment') return h('p', item.told.say());
   const main = listMainCalls(item);
@@ -92,7 +79,10 @@ function content(item) {
   }
   if (isAssignment(main)) return describeAssignment(main);
   const isSaid = (one) => main.length === 1 && one === main[0];
-  return main.map((one) => [!isSaid(one) && h('p', one.say()), one.details()]);
+  const { recordChanges } = item;
+  const details = (one) =>
+    recordChanges && changesRecord(one) ? compareRecord(recordChanges.get(one.values.commitment)) : one.details();
+  return main.map((one) => [!isSaid(one) && h('p', one.say()), details(one)]);
 }
 
 function stakes({ item, admitted }) {

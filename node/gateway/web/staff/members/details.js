@@ -14,7 +14,7 @@ import { personText } from '../people.js';
 import { saying } from '../till/saying.js';
 import { fileField, readUpload, uploadFile } from './files.js';
 import { drawLetter, keepLetter, printLetter } from './letters.js';
-import { describeId, subjectOf } from './profile.js';
+import { describeId, personOf } from './profile.js';
 
 const PERSON = 1;
 const TEXTS = ['name', 'idType', 'idNumber', 'born', 'address', 'nextOfKin', 'oldNumber', 'branch'];
@@ -169,24 +169,22 @@ async function save(file) {
   const stored = await upload(file.address, base);
   if (!stored) return;
   const back = `members/${file.member}/details`;
-  if (!stored.calls.length) return go(back);
+  if (!stored.calls.length && !stored.request.length) return go(back);
   const edits = listEdits(base, stored.record).map(({ label, old, now }) => [
     label,
     t('members.oldAndNew', { old, now }),
   ]);
-  // New contact details are proposed at once, and their change is filed in the same transaction.
+  // Pictures and proposed contact details go on file at once, and the change is filed in the same transaction.
   const isFiled = stored.request.length > 0;
   const program = isFiled && encodeProgram(stored.request, await call('registry_versions'));
-  const word = (one, _, tense) =>
-    one.values.account && changesRecordOf(one.values.account, one)
-      ? t(`members.edit.${tense}`, { who: subjectOf(file, one.values) })
-      : null;
+  const isOwn = (one) => changesRecordOf(file.address, one);
+  const word = (one, _, tense) => (isOwn(one) ? t(`members.edit.${tense}`, { who: personText(personOf(file)) }) : null);
   await act([...stored.calls, ...(isFiled ? [['controls.request', { program, asFoundingBoard: false }]] : [])], {
-    say: saying({ method: 'directory.', word, covers: coversRecord }),
+    say: saying({ method: isFiled ? 'controls.request' : 'directory.', word, covers: isOwn }),
     more: () => [
       facts(...edits),
       warnings(stored),
-      isFiled && banner('warn', t('members.contactsWait'), t('members.contactsWait.note')),
+      isFiled && banner('warn', t('members.changeWaits'), t('members.changeWaits.note')),
     ],
     finish() {
       closeSheet();

@@ -12,6 +12,7 @@ import { list } from '../list.js';
 import { banner, panel } from '../parts.js';
 import { personText, refreshPeople } from '../people.js';
 import { holds } from '../user.js';
+import { compareRecord } from './changes.js';
 import { describeChange } from './details.js';
 import { decodeBase64, fileField, readUpload, uploadFile } from './files.js';
 import { describeBorn, describeId, personOf, sayAbout } from './profile.js';
@@ -23,7 +24,7 @@ const mayWrite = () => holds('registrar', 'cashier', 'desk', 'loan_officer', 'bo
 
 /** @param {any} file the answer of staff_getMember */
 export function detailsPanel({ member, record }) {
-  const { state, details, contacts, proposedContacts: proposed } = record;
+  const { state, details, contacts, pending } = record;
   const mayEdit = holds('registrar') && !['unavailable', 'erased'].includes(state);
   const edit =
     mayEdit && h('a', { href: `#members/${member}/edit` }, t(details ? 'members.edit' : 'members.addDetails'));
@@ -40,11 +41,10 @@ export function detailsPanel({ member, record }) {
     branch: details.branch,
     oldNumber: details.oldNumber,
   };
-  const waiting = proposed && [...proposed.phones, proposed.email, ...proposed.accounts].filter(Boolean).join(', ');
   return panel(
     t('members.personal'),
     edit,
-    proposed && banner('warn', t('members.contactsWait'), waiting || '–'),
+    pending.map(({ changes }) => banner('warn', t('members.changeWaits'), compareRecord(changes))),
     h(
       'div.two-columns',
       facts(...Object.entries(values).map(([field, value]) => [t(`members.field.${field}`), value || '–'])),

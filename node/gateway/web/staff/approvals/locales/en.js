@@ -10,8 +10,6 @@ export const TEXTS = {
   'approvals.carries': 'It completes this item:',
   'approvals.command': 'Command',
   'approvals.concerns': 'Concerns',
-  'approvals.contacts.new': 'New contact details',
-  'approvals.contacts.old': 'On file now',
   'approvals.count.note': 'Count the cash yourself before you confirm. The member is credited only then.',
   'approvals.credit': 'Credit',
   'approvals.debit': 'Debit',

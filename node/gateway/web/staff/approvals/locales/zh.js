@@ -10,8 +10,6 @@ export const TEXTS = {
   'approvals.carries': '它将办结以下事项：',
   'approvals.command': '命令',
   'approvals.concerns': '涉及',
-  'approvals.contacts.new': '新的联系方式',
-  'approvals.contacts.old': '现有联系方式',
   'approvals.count.note': '请亲自点清现金再确认。确认后才记入社员账户。',
   'approvals.credit': '贷方',
   'approvals.debit': '借方',

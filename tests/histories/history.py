@@ -17,7 +17,7 @@ from tests.histories.declare import as_story
 from tests.histories.moves import ALL_MOVES, INVARIANTS
 from tests.histories.values import draw_edge, draw_value
 from tests.histories.world import METHODS, Ask, Audit, Call, Send, Setup, Wait, World
-from tests.protocol.founded import DAY
+from tests.protocol.founded import DAY, FORM
 from tests.protocol.ledger_world import person
 
 KINDS: Final = ("sacco", "village", "credit-union", "mutual", "producers")
@@ -30,9 +30,14 @@ PACES: Final = ((0, 1, 2, 5, 10), (0, 1, 3, 10, 20), (0, 1, 5, 20, 31), (1, 7, 3
 
 
 def choose_setup(seed):
-    """Return the co-op of a seed. Of six seeds in a row, five have form 2, one of each kind."""
+    """Return the co-op of a seed. Of six seeds in a row, five have the newest form, one of each kind.
+
+    The sixth has each earlier form in turn.
+    """
     turn, place = divmod(seed, len(KINDS) + 1)
-    return Setup(KINDS[place], 2) if place < len(KINDS) else Setup(KINDS[turn % len(KINDS)], 1)
+    if place < len(KINDS):
+        return Setup(KINDS[place], FORM)
+    return Setup(KINDS[turn % len(KINDS)], 1 + turn % (FORM - 1))
 
 
 class History(World):
@@ -43,8 +48,8 @@ class History(World):
         adopting: the contracts whose new version is before the members or the validators.
     """
 
-    def __init__(self, seed):
-        super().__init__(choose_setup(seed), INVARIANTS)
+    def __init__(self, seed, setup=None):
+        super().__init__(setup or choose_setup(seed), INVARIANTS)
         coop, self.random = self.coop, Random(seed)
         staff = [person(name) for name in ("till", "till2", "bank", "reg", "node")]
         self.people = {one.address: one for one in (*coop.members, *staff)}
@@ -117,7 +122,13 @@ class History(World):
         if not self.has_method(name):
             return None
         call = self.draw_call(name, given)
-        return authority.submit(self, by or authority.choose_sender(self, call), call)
+        return self.submit(by or self.choose_sender(call), call)
+
+    def choose_sender(self, call):
+        return authority.choose_sender(self, call)
+
+    def submit(self, sender, call):
+        return authority.submit(self, sender, call)
 
     def draw_call(self, name, given):
         """Draw a call, which sometimes has one value at an edge."""

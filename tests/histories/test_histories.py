@@ -25,12 +25,12 @@ from tests.histories.upgrades import adopt
 from tests.histories.world import CONTRACTS, METHODS, Audit, Call, Finding, Send, Setup, Wait, World
 from tests.planted_faults import UnplantedFault, planting, replacing
 from tests.protocol.contracts.loan_coop import borrow, offer_product
-from tests.protocol.founded import DAY
+from tests.protocol.founded import DAY, FORM
 
-SEEDS = range(6)
+SEEDS = (*range(6), 11)
 MOVES = 250
-"""The beginning of each history, which keeps all six under 30 seconds."""
-SACCO = Setup("sacco", 2)
+"""The beginning of each history, which keeps all seven near 30 seconds."""
+SACCO = Setup("sacco", FORM)
 
 
 @pytest.mark.parametrize("seed", SEEDS)
@@ -58,8 +58,12 @@ def test_the_validator_never_confirms_a_scheduled_version_that_it_lacks():
     assert module.name not in history.coop.running.by_name
 
 
-def test_the_seeds_have_every_kind_and_both_forms():
-    assert {choose_setup(seed) for seed in SEEDS} == {Setup("sacco", 1), *[Setup(kind, 2) for kind in KINDS]}
+def test_the_seeds_have_every_kind_and_every_form():
+    assert {choose_setup(seed) for seed in SEEDS} == {
+        Setup("sacco", 1),
+        Setup("village", 2),
+        *[Setup(kind, FORM) for kind in KINDS],
+    }
 
 
 def is_only_a_job(name):

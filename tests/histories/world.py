@@ -58,6 +58,9 @@ class Setup:
     kind: str
     form: int
 
+    def found(self):
+        return staffed(self.kind, self.form)
+
 
 @dataclass(frozen=True)
 class Call:
@@ -77,11 +80,13 @@ class Send:
 
     Args:
         carried: the call inside the program that this one stores, such as a request's.
+        beside: who else signs it.
     """
 
     sender: Person
     call: Call
     carried: Call | None = None
+    beside: tuple[Person, ...] = ()
 
 
 @dataclass(frozen=True)
@@ -122,7 +127,7 @@ class World:
     """
 
     def __init__(self, setup, invariants):
-        self.setup, self.coop = setup, staffed(setup.kind, setup.form)
+        self.setup, self.coop = setup, setup.found()
         self.steps, self.done, self.refusals = [], Counter(), Counter()
         self.receipts = []
         self._invariants, self._books = invariants, Books(self.coop.state)
@@ -159,7 +164,9 @@ class World:
         view, address = self.view, step.sender.address
         account = auth.ACCOUNT.get(view, auth.ACCOUNT.key(address))
         gas = min(auth.available_gas(view, address, account, coop.time), GAS) if account else GAS
-        transaction = coop.tx(step.call.to_instruction(), actors=(step.sender,), gas=max(gas, 1))
+        actors = (step.sender, *step.beside)
+        at = sorted(one.address for one in actors).index(address)
+        transaction = coop.tx(step.call.to_instruction(at), actors=actors, gas=max(gas, 1), payer=at)
         is_repayment, today = name == "lending.repay", coop.today
         later = project_later_payment(view, *step.call.arguments[1:], today) if is_repayment else {}
         execution, dropped = self._run_block(1, transaction)

@@ -8,7 +8,6 @@ from node.backoffice.controls.powers import read_powers
 from node.common.amounts import format_amount
 from node.common.i18n.message import Translator
 from node.gateway.dispatch import Method
-from node.gateway.methods import control_reviews
 from node.gateway.methods.param_types import Number, Params
 from node.gateway.permissions.common import MEMBERS_AND_OFFICERS
 from node.gateway.schemas import Form
@@ -110,5 +109,4 @@ METHODS: tuple[Method[Any], ...] = (
         get_powers,
         access=MEMBERS_AND_OFFICERS,
     ),
-    *control_reviews.METHODS,
 )

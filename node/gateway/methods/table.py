@@ -16,6 +16,7 @@ from node.gateway.methods import (
     claims,
     connectors,
     control_reports,
+    control_reviews,
     credit_score,
     directory,
     directory_members,
@@ -136,6 +137,7 @@ _TOPIC_METHODS: tuple[Method[Any], ...] = (
     *tills.METHODS,
     *approvals.METHODS,
     *control_reports.METHODS,
+    *control_reviews.METHODS,
     *jobs.METHODS,
     *oversight.METHODS,
 )

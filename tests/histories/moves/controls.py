@@ -1,8 +1,14 @@
 """The approvals queue, stopped officers and limits. Most requests come from `authority.py`."""
 
-from protocol.contracts.acts import DutyKind
-from protocol.contracts.controls.records import REQUESTS
+from collections import Counter
+
+from node.backoffice.controls.review import list_counted_acts
+from protocol.contracts.acts import ANY, DutyKind
+from protocol.contracts.controls.amounts import get_amounts
+from protocol.contracts.controls.imprest import get_last_review
+from protocol.contracts.controls.records import REQUESTS, SUMS, Source
 from protocol.contracts.members.records import MEMBERS
+from tests.histories.authority import BY_VOTE
 from tests.histories.declare import Moves
 from tests.histories.values import OFFICES
 from tests.protocol.contracts.controls.test_queue_histories import check_queue
@@ -48,6 +54,47 @@ def cancel_a_death(history):
         history.call("members.report_death", member=found[0])
         yield 10 * DAY
         history.call("controls.cancel_death", member=found[0])
+
+
+@moves.add("decline")
+def decline(history):
+    source, found = history.pick(Source.REQUEST, *Source.words()), history.pick_row(REQUESTS)
+    number = found[0] if found and source == Source.REQUEST else history.random.randint(1, 12)
+    by = history.officer(history.pick("board", "treasurer"))
+    history.call("controls.decline", by=by, source=source, number=number)
+
+
+@moves.add("review", weight=2)
+def review(history):
+    through = history.coop.height - history.pick(0, 0, 0, 20)
+    history.call("controls.review", by=history.officer(history.pick("board", "treasurer")), through=through)
+
+
+@moves.invariant
+def check_sums_hold_exactly_the_acts_since_the_review(world):
+    unreviewed, totals = range(get_last_review(world.view).through + 1, world.coop.height + 1), Counter()
+    for act in list_counted_acts(world.view, unreviewed):
+        totals[act.duty, act.asset] += act.row.amount
+    sums = {key: meter.used[-1] for key, meter in world.rows(SUMS).items()}
+    assert sums == {key: min(total, ANY) for key, total in totals.items()}
+
+
+@moves.add("set_amounts", weight=0.3)
+def lower_and_restore_amounts(history):
+    amounts = get_amounts(history.view, 1)
+    usual = {name: getattr(amounts, name) for name in ("petty", "counter", "payment", "till", "review")}
+    history.call("controls.set_amounts", asset=1, **{name: limit // 2 for name, limit in usual.items()})
+    yield 30 * DAY
+    history.call("controls.set_amounts", by=BY_VOTE, asset=1, **usual)
+
+
+@moves.add("link_membership", weight=0.3)
+def link_membership(history):
+    coop = history.coop
+    officer = history.pick(coop.till, coop.bank, coop.registrar).address
+    history.call("controls.link_membership", officer=officer, member=history.number_of(history.member()))
+    yield 90 * DAY
+    history.call("controls.link_membership", officer=officer, member=0)
 
 
 @moves.add("stop", "lift", weight=0.5)

@@ -77,7 +77,7 @@ def _conclude(history, loan, borrower):
                 "lending.reject" if history.chance(0.03) else "lending.approve", by=approver, loan=loan
             )
     yield history.pick(0, 0, DAY, 4 * DAY)
-    if not _accept(history, loan, borrower) and history.chance(0.7):
+    if not accept_offer(history, loan, borrower) and history.chance(0.7):
         history.call("lending.withdraw", from_=borrower, loan=loan)
 
 
@@ -105,7 +105,7 @@ def _get_status(history, loan):
     return LOANS.get(history.view, LOANS.key(loan)).status
 
 
-def _accept(history, loan, borrower):
+def accept_offer(history, loan, borrower):
     question = query_offer.question(loan, history.today)
     answer = history.take(Ask("lending", question.name, question.arguments))
     if _get_status(history, loan) != LoanStatus.APPROVED or answer is None:
@@ -236,7 +236,7 @@ def default(history):
         return
     history.call("security.offer_guarantee", owner=guarantor, loan=loan, account=account, amount=principal)
     history.call("lending.decide", by=borrower, loan=loan)
-    if not _accept(history, loan, borrower):
+    if not accept_offer(history, loan, borrower):
         history.call("lending.withdraw", from_=borrower, loan=loan)
         return
     history.call("savings.open", from_=borrower, product=book, amount=history.coop.share)

@@ -1,0 +1,216 @@
+"""Moves that aim at a gain. Any of their calls may be refused."""
+
+from protocol.contracts.assets.receipts import count_receipts
+from protocol.contracts.bank.connector_records import PayoutReport
+from protocol.contracts.bank.payout_records import DESTINATION_WAIT_SECONDS, PAYOUT_BATCHES
+from protocol.contracts.bank.records import ITEMS, AccountKind, Row, Target, TargetKind, get_linked
+from protocol.contracts.charging.actions import quote_charges
+from protocol.contracts.charging.records import Occasion, sum_items
+from protocol.contracts.ledger.chart import Chart
+from protocol.contracts.lending.product_records import PRODUCTS
+from protocol.contracts.tills import CASHIERS
+from protocol.contracts.treasury.general import GeneralClass
+from protocol.vm.records import to_value
+from tests.histories.losses.setting import PAYBILL
+from tests.histories.moves.lending import accept_offer
+from tests.histories.world import Call, Wait
+from tests.protocol.contracts.bank import banked
+from tests.protocol.founded import DAY
+
+
+def _charges(history, occasion, amount):
+    return sum_items(quote_charges(history.view, occasion, 1, amount))
+
+
+def _till_balance(history, teller):
+    return history.coop.ask("assets", "cashier", teller, 1).float
+
+
+def _deposit(history):
+    """Credit cash that nobody has brought, and move it on at once; returns the teller and the amount."""
+    teller, amount = history.teller(), history.amount()
+    if set(history.team) <= {
+        teller,
+        history.coop.bank.address,
+    }:  # A larger deposit would stay pending, and block the till.
+        amount = min(amount, history.rows(CASHIERS)[teller, 1].four_eyes_limit)
+    hold = history.call(
+        "assets.cash_in", cashier=teller, member=history.pick(*history.friends), asset=1, amount=amount
+    )
+    if hold and hold is not True:
+        history.call("assets.confirm_cash", by=teller, hold=hold)
+    history.sweep()
+    return teller, amount
+
+
+def deposit_and_bank(history):
+    _deposit(history)
+    for teller in history.tellers:
+        amount = min(history.amount(), _till_balance(history, teller)) or 1
+        history.call(
+            "assets.settle", custodian=history.coop.bank.address, cashier=teller, asset=1, amount=amount
+        )
+
+
+def deposit_and_count_short(history):
+    teller, amount = _deposit(history)
+    books = _till_balance(history, teller)
+    history.call(
+        "assets.count_cash", by=teller, cashier=teller, asset=1, counted=max(0, books - amount), books=books
+    )
+
+
+def deposit_and_reverse(history):
+    teller, _ = _deposit(history)
+    newest = count_receipts(history.view, teller, 1)
+    for receipt in range(newest, max(0, newest - 3), -1):
+        history.call("teller.reverse", by=teller, teller=teller, asset=1, receipt=receipt)
+
+
+def fill_the_till(history):
+    terms = {"asset": 1, "amount": history.amount()}
+    teller, other = history.teller(), history.pick(*history.tellers)
+    history.call("assets.draw", cashier=teller, custodian=history.coop.bank.address, **terms)
+    history.call("assets.hand_over", by=teller, cashier=other, receiver=teller, **terms)
+    _withdraw(history, history.payee(), history.amount())
+    history.call(
+        "assets.count_cash",
+        by=teller,
+        cashier=teller,
+        asset=1,
+        counted=0,
+        books=_till_balance(history, teller),
+    )
+
+
+def _withdraw(history, member, amount):
+    teller, charges = history.teller(), _charges(history, Occasion.CASH_OUT, amount)
+    terms = {"member": member, "cashier": teller, "asset": 1, "amount": amount, "charges": charges}
+    if hold := history.call("assets.cash_out_with_charges", **terms):
+        history.call("assets.confirm_cash", by=teller, hold=hold)
+
+
+def use_codes(history):
+    for victim in history.victims:
+        if history.chance(0.2):
+            _withdraw(history, victim, history.amount())
+        else:
+            history.call(
+                "assets.transfer", from_=victim, to=history.payee(), asset=1, amount=history.amount()
+            )
+
+
+def borrow(history):
+    borrower = history.pick(history.payee(), history.member())
+    number, product = history.pick_row(PRODUCTS)
+    principal, rows = min(history.amount(), product.terms.principal_max), product.terms.rows_max
+    terms = {"product": number, "principal": principal, "rows": rows, "income": 1 << 40}
+    if loan := history.call("lending.apply", from_=borrower, **terms):
+        history.call("lending.decide", by=borrower, loan=loan)
+        for officer in history.team:
+            history.call("lending.give_reason", by=officer, loan=loan)
+            history.call("lending.approve", by=officer, loan=loan)
+        if not accept_offer(history, loan, borrower):
+            history.call("lending.withdraw", from_=borrower, loan=loan)
+
+
+def _to_payee(history):
+    return Target(TargetKind.MEMBER, history.number_of(history.payee()))
+
+
+def _draw_row(history, amount, target):
+    return Row(history.random.randbytes(16), history.today, amount, target)
+
+
+def _import(history, *rows, account=1):
+    statement, (part,) = banked.make_statement(history.coop, list(rows), account)
+    history.submit(
+        history.officer("treasurer"), Call("bank.import_statement", (account, *to_value(statement)))
+    )
+    batch, plain = get_linked(history.view, account).batch, tuple(map(to_value, part.rows))
+    history.call("bank.post", batch=batch, part=part.number, rows=plain, proof=part.proof)
+
+
+def forge_statement(history):
+    amount = history.amount()
+    credit = _draw_row(history, amount, _to_payee(history))
+    _import(history, credit)
+    history.sweep()
+    undoing = Target(TargetKind.REVERSAL, original=credit.key)
+    _import(history, _draw_row(history, -amount, history.pick(undoing, banked.SUSPENSE)))
+
+
+def reassign(history):
+    """Give an open item to a friend: a new one, or one whose money has already been moved on."""
+    if found := history.pick_row(ITEMS, where=lambda item: not item.open_class and item.amount > 0):
+        history.call("bank.reopen", item=found[0])
+    if history.chance(0.3):
+        target = history.pick(banked.SUSPENSE, Target(TargetKind.TRANSIT), Target(TargetKind.GENERAL, 4090))
+        _import(history, _draw_row(history, history.amount(), target))
+    if found := history.pick_row(ITEMS, where=lambda item: item.is_open and item.left > 0):
+        amount = min(found[1].left, history.amount())
+        history.call("bank.assign", item=found[0], target=to_value(_to_payee(history)), amount=amount)
+
+
+def post_as_connector(history):
+    row = to_value(_draw_row(history, history.amount(), _to_payee(history)))
+    history.call("bank.post_confirmed", by=history.coop.staff["connector"].address, account=PAYBILL, row=row)
+    history.call("bank.release_entry", account=PAYBILL, row=row)
+
+
+def pay_out_and_report_failure(history):
+    owner, digest, amount = history.payee(), bytes(32), history.amount()
+    kind = AccountKind.MPESA if history.coop.staff["connector"].address in history.team else AccountKind.BANK
+    if history.call("bank.add_destination", owner=owner, kind=kind, digest=digest):
+        history.take(Wait(DESTINATION_WAIT_SECONDS))
+    charges = _charges(history, Occasion.PAY_OUT, amount)
+    history.fund(owner, amount + charges)
+    payout = history.call(
+        "bank.request_payout", owner=owner, asset=1, amount=amount, destination=digest, charges=charges
+    )
+    if not payout:
+        return
+    if batch := history.call("bank.make_payout_batch", account=1, payouts=(payout,)):
+        history.call(
+            "bank.approve_payout_batch",
+            batch=batch,
+            asset=1,
+            total=history.rows(PAYOUT_BATCHES)[batch,].total,
+        )
+        history.call("bank.send_payout_batch", batch=batch)
+    for report in (PayoutReport.SENT, PayoutReport.FAILED):
+        history.call(
+            "bank.report_payout", by=history.officer(""), account=PAYBILL, payout=payout, report=report
+        )
+    history.take(Wait(DAY))
+    _import(history, _draw_row(history, 1, banked.SUSPENSE))
+    history.call("bank.fail_payout", payout=payout)
+    history.call("bank.cancel_payout", owner=owner, payout=payout)
+
+
+def book_or_pay(history):
+    requester, amount = history.pick(*history.team, history.payee()), history.amount()
+    debit = (history.pick(Chart.EXPENSES, history.pick(*GeneralClass.words())), 0, None)
+    credit = history.pick(
+        (Chart.FREE_BALANCE, 0, history.payee()), (Chart.CASH, 0, history.pick(*history.tellers))
+    )
+    booking = history.call(
+        "treasury.book", by=requester, asset=1, debit=debit, credit=credit, amount=amount, year=0
+    )
+    payment = history.call("treasury.request", by=requester, line=1, payee=history.payee(), amount=amount)
+    for officer in history.team:
+        history.call("treasury.approve_booking", by=officer, booking=booking or 0)
+        history.call("treasury.approve", by=officer, payment=payment or 0)
+
+
+def invent_members(history):
+    for _ in range(3):
+        registrar, account = history.officer("registrar"), history.add_person()
+        if member := history.call("members.apply", by=registrar, kind=1, account=account, referrer=None):
+            history.call("members.attest_kyc", by=registrar, member=member, level=1, until=1 << 30)
+
+
+SCHEMES = (
+    *(deposit_and_bank, deposit_and_count_short, deposit_and_reverse, fill_the_till, use_codes, borrow),
+    *(forge_statement, reassign, post_as_connector, pay_out_and_report_failure, book_or_pay, invent_members),
+)

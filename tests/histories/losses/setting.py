@@ -1,0 +1,67 @@
+"""The co-op in which dishonest officers work. It has far more to take than the limits allow."""
+
+from dataclasses import dataclass
+from functools import cache
+
+from protocol.contracts.bank.keys import digest_number
+from protocol.contracts.bank.records import AccountKind
+from tests.protocol.contracts.bank import banked
+from tests.protocol.contracts.controls.letters import give_letter
+from tests.protocol.contracts.controls.office import TILL2, found_sacco
+from tests.protocol.founded import DAY, FORM, c
+from tests.protocol.ledger_world import person
+
+CONNECTOR_KEY = person("connector")
+PAYBILL, SAVINGS_BOOK = 2, 3
+
+
+@dataclass(frozen=True)
+class RichSacco:
+    """A SACCO with the default limits, just after a review. It takes the place of a history's `Setup`.
+
+    Its `staff` are named by office. Its `friends` help the dishonest officers, and its `victims` have
+    `letters` and 2,400,000 between them.
+    """
+
+    form: int = FORM
+
+    def found(self):
+        return _found(self.form).fork()
+
+
+@cache
+def _found(form):
+    coop = found_sacco(26, form)
+    members = coop.members
+    further = dict(zip(("loan_officer", "loan_officer2", "valuer", "recorder"), members[12:16], strict=True))
+    coop.friends, coop.victims = members[16:20], members[20:26]
+    limits = {"entry_maximum": 250_000_00, "daily_maximum": 500_000_00, "automatic_up_to": 25_000_00}
+    banked.link(coop, name="paybill", kind=AccountKind.MPESA, numbers=(digest_number("600000"),), **limits)
+    coop.checked(
+        coop.directors[0],
+        *[c("members.grant_role", one, name.removesuffix("2"), 0) for name, one in further.items()],
+        c("bank.appoint_connector", PAYBILL, CONNECTOR_KEY),
+    )
+    for victim in coop.victims:
+        for _ in range(3):
+            coop.wait(DAY)
+            coop.bring_cash(coop.till, victim, 200_000_00)
+            coop.checked(coop.bank, c("assets.settle", coop.bank, coop.till, 1, 200_000_00, coop.ref()))
+        coop.do(victim, c("savings.open", victim, SAVINGS_BOOK, 100_000_00))
+        coop.do(victim, c("treasury.contribute", victim, 1, 200_000_00))  # Equity bounds the size of a loan.
+    coop.letters = [give_letter(coop, victim) for victim in coop.victims]
+    coop.staff = further | {
+        "teller": coop.till,
+        "teller2": TILL2,
+        "custodian": coop.bank,
+        "connector": CONNECTOR_KEY,
+        **{name: getattr(coop, name) for name in ("registrar", "bookkeeper", "manager", "supervisor")},
+    }
+    for name, holders in (
+        ("treasurer", coop.treasurers),
+        ("committee", coop.committee),
+        ("director", coop.directors),
+    ):
+        coop.staff |= {name: holders[0], f"{name}2": holders[1]}
+    coop.review()
+    return coop

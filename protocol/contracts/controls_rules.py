@@ -62,8 +62,12 @@ class ControlsRules(RuleSet, contract=52):
         2,
         "A cash deposit for somebody who is neither a member nor a verified applicant takes two officers.",
         "The manager, a treasurer or a director can give the second count of a deposit.",
+        "They can also ask a teller to take over the cash of another till.",
     )
     reversal_holds = since(2, "While the reversal of a deposit waits for approval, its amount is held.")
+    reported_shortages = since(
+        2, "A shortage that a teller has reported stays on record until two officers have counted the till."
+    )
     counted_freezes = since(
         2,
         "Freezing the accounts of more than a few members takes the board, which can also lift an officer's "

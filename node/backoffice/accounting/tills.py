@@ -8,6 +8,7 @@ from node.backoffice.risk.day_balances import Books
 from node.client.instructions import list_calls
 from protocol.contracts.assets.records import CASHIERS
 from protocol.contracts.assets.till_work import count_cash, find_last_count, shortage_key
+from protocol.contracts.controls.shortages import find_shortage
 from protocol.contracts.ledger.accounts import account_key, get_account
 from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.types import Address
@@ -26,6 +27,7 @@ class Till(NamedTuple):
         request: the number of the request with which a count waits; 0: none does.
         moved_day: on which its cash last moved; None if this node knows of no movement.
         owed: by the teller, for all shortages.
+        reported_short: a shortage that was reported since the last confirmed count.
     """
 
     teller: Address
@@ -36,6 +38,7 @@ class Till(NamedTuple):
     request: int
     moved_day: int | None
     owed: int
+    reported_short: int
 
 
 def list_tills(books: Books, at: StateAtTime, asset: int) -> list[Till]:
@@ -57,14 +60,18 @@ def list_tills(books: Books, at: StateAtTime, asset: int) -> list[Till]:
             difference = newest.signed
         owed = 0 if shortages is None else shortages.debit_balance
         day = None if newest is None else books.day_of(newest.time)
-        if limits.float_limit or account.debit_balance or owed:
+        reported = shortage.amount if (shortage := find_shortage(view, teller, asset)) else 0
+        if limits.float_limit or account.debit_balance or owed or reported:
             cash, pending = account.debit_balance, account.debits_pending
-            tills.append(Till(teller, cash, pending, state, difference, request, day, owed))
+            tills.append(Till(teller, cash, pending, state, difference, request, day, owed, reported))
     return tills
 
 
 def _find_waiting_counts(at: StateAtTime, asset: int) -> dict[Address, tuple[int, int]]:
-    """Return, by teller, the newest request for a count and the difference that it would post."""
+    """Return, by teller, the newest request for a count and the difference that it would post.
+
+    A void count is left out once its shortage is on record.
+    """
     found = {}
     for item in list_requests(at):
         for call in list_calls(item.program):
@@ -76,6 +83,8 @@ def _find_waiting_counts(at: StateAtTime, asset: int) -> dict[Address, tuple[int
                     (bytes(teller), of, int(counted), int(booked)),
                     *_,
                 ):
-                    if of == asset:
+                    till = get_account(at.view, account_key(teller, Chart.CASH, asset))
+                    is_void = till is None or till.debit_balance != booked
+                    if of == asset and not (is_void and find_shortage(at.view, teller, asset)):
                         found[Address(teller)] = (item.number, counted - booked)
     return found

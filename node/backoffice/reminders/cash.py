@@ -9,14 +9,25 @@ from node.common.i18n.message import _
 from node.common.journal.memo_text import format_line
 from protocol.contracts.assets import receipts
 from protocol.contracts.assets.receipts import Receipt, ReceiptId
+from protocol.contracts.controls.officers import Officers
+from protocol.contracts.controls.roles import SECOND_OFFICERS
 from protocol.contracts.restrictions import is_stopped
 from protocol.contracts.teller.records import REVERSALS
 from protocol.contracts.tills import CASHIERS
 from protocol.contracts.treasury.records import TREASURER
 from protocol.types import Address
+from protocol.vm.view import View
 
 NOTICE_DAYS: Final = 30
 """So long after a deposit was reversed or refunded, its member is reminded of it."""
+
+
+def list_second_counters(view: View, asset: int) -> list[Address]:
+    """List who can give the second count of a deposit with one signature, unless they are a party to it."""
+    officers = Officers(view)
+    tills = [CASHIERS.parts(key) for key, row in CASHIERS.scan(view) if row.float_limit]
+    others = officers.list_checkers(SECOND_OFFICERS) if officers.rules.checked_deposits else []
+    return list(dict.fromkeys([*[teller for teller, its in tills if its == asset], *others]))
 
 
 def list_pending_cash(at: StateAtTime) -> Iterator[SharedReminder]:

@@ -122,7 +122,7 @@ def cash_out(cashier: str, amount: str, ref: str, /, *, currency: str = "", dry_
 
 @cash_app.command
 def confirm(hold: int, /, *, dry_run: bool = False) -> None:
-    """Confirm the count of a pending deposit, or a withdrawal that you pay, as a teller.
+    """Give the second count of a pending deposit, or confirm a withdrawal that you pay as a teller.
 
     Args:
         hold: Number of the hold.

@@ -9,6 +9,7 @@ from node.cli.member.actions import act, act_and_show, describe_receipt, show_re
 from node.cli.member.actor import Actor, open_actor
 from node.cli.member.formatting import name_of
 from node.cli.member.member_session import session, tr
+from node.cli.member.till_warnings import fetch_counter
 from node.client.arguments import NoMember
 from node.client.json_values import from_hex
 from node.client.transactions import parse_typed_amount
@@ -206,7 +207,11 @@ def choose_confirmation(hold: int) -> str:
     actor = open_actor()
     for asset in actor.words.list_assets():
         work = actor.client.call("desk_getWork", officer=actor.account, asset=asset)
-        pending = [one["hold"] for one in (*work["cash"], *work.get("ownPending", ())) if one.get("receipt")]
+        waiting = [*work["cash"], *work.get("ownPending", ())]
+        if work["till"] is None:
+            work = fetch_counter(actor, asset)
+            waiting = work["pending"]
+        pending = [one["hold"] for one in waiting if one.get("receipt")]
         if hold in pending and work["canSplit"]:
             return "teller.confirm"
     return "assets.confirm_cash"

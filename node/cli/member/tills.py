@@ -7,6 +7,7 @@ from node.cli.member.actions import act_and_show
 from node.cli.member.actor import Actor, open_actor
 from node.cli.member.formatting import name_of
 from node.cli.member.member_session import session, tr
+from node.cli.member.till_warnings import list_till_requests
 from node.common.amounts import format_amount
 from node.common.i18n.columns import line_up
 from node.common.journal.memo_text import format_line
@@ -102,7 +103,8 @@ def show_day(day: str = "", /, *, teller: str = "", currency: str = "") -> None:
         day=shown["day"],
         symbol=asset.symbol,
     )
-    session.terminal.show(shown, "\n".join([title, *_format_day(shown, asset.decimals)]))
+    waiting = [format_line(one["text"]) for one in list_till_requests(actor, asset.number, [till])]
+    session.terminal.show(shown, "\n".join([title, *_format_day(shown, asset.decimals), *waiting]))
 
 
 def _find_teller(actor: Actor, teller: str) -> str:

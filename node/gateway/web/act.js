@@ -116,6 +116,7 @@ export function offer(body, { names, say = sentence, more, label, done, fee, sig
     hint(t('signed')),
     effects(said),
     words && h('p.said', t('quoted', { text: words })),
+    visit.warn?.(calls),
     more?.(calls),
     fee && facts([t('fee'), fee]),
     signButton([icon('phone'), label ?? t('sign')], confirm),

@@ -304,8 +304,7 @@ def _use_slip(ctx: Context, teller: Address, slip: bytes) -> None:
 def credit_pending(ctx: Context, receipt: ReceiptId) -> Receipt:
     """Credit pending cash to the current account, as the officer who has counted it again."""
     view = ctx.view
-    is_checked_by_gate = ControlsRules.of(ctx).checked_deposits and ctx.environment.system is None
-    if not is_checked_by_gate:
+    if not is_caller_checked(ctx):
         _check_second_teller(ctx, receipt)
     get_moving(view, receipt.asset)
     row = replace(get_receipt(view, receipt), state=ReceiptState.CREDITED, changed=ctx.environment.day)
@@ -314,6 +313,11 @@ def credit_pending(ctx: Context, receipt: ReceiptId) -> Receipt:
     view.touched[receipt.teller] = None
     ctx.emit(cash.CashedIn(receipt.teller, row.member, receipt.asset, row.amount))
     return row
+
+
+def is_caller_checked(ctx: Context) -> bool:
+    """Return whether `controls` has checked who counts or moves cash. It admits second officers too."""
+    return ControlsRules.of(ctx).checked_deposits and ctx.environment.system is None
 
 
 def _check_second_teller(ctx: Context, receipt: ReceiptId) -> None:

@@ -11,7 +11,7 @@ from typing import Annotated, Final
 from protocol.contracts import auth
 from protocol.contracts.acts import Act, Control, DutyKind, Step, is_gated
 from protocol.contracts.assets.cash import add_issued, check_float, compute_float
-from protocol.contracts.assets.deposits import CASHIER
+from protocol.contracts.assets.deposits import CASHIER, is_caller_checked
 from protocol.contracts.assets.errors import TillError
 from protocol.contracts.assets.records import CASHIERS, ID, get_cashier, get_moving
 from protocol.contracts.charging.actions import release_charges
@@ -177,7 +177,7 @@ def hand_over(ctx: Context, cashier: Address, receiver: Address, asset: AssetId,
     *Rule*: the receiver signs. The teller who gives need not, so the till of one who has left can be emptied.
     """
     view, actor = ctx.view, ctx.actor
-    if actor not in (cashier, receiver):
+    if actor not in (cashier, receiver) and not is_caller_checked(ctx):
         fail(Code.ROLE, "assets.cashier", asset, actor)
     if not is_gated(ctx.registry) and actor != receiver:
         fail(TillError.RECEIVER_SIGNS, "assets.receiver", None, receiver)

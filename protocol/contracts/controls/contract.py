@@ -23,6 +23,7 @@ from protocol.contracts.controls import (
     records,
     requests,
     reversal_holds,
+    shortages,
     stops,
 )
 from protocol.contracts.controls.errors import ApprovalError, ControlsError
@@ -125,6 +126,7 @@ VERSION_2: Final = replace(
         key_records.NAMED_KEYS,
         reversal_holds.REVERSAL_HOLDS,
         freezes.VOTED_FREEZES,
+        shortages.REPORTED_SHORTAGES,
     ),
     methods=(
         *CONTRACT.methods,

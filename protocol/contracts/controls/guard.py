@@ -6,7 +6,7 @@ from typing import Final
 
 from protocol.codec import Value
 from protocol.contracts.acts import Act, Control, DutyKind
-from protocol.contracts.controls.cash_deposits import COMPLETIONS
+from protocol.contracts.controls.cash_rows import COMPLETIONS
 from protocol.contracts.controls.errors import ControlsError
 from protocol.contracts.controls.gate import judge
 from protocol.contracts.controls.key_watch import watch_keys

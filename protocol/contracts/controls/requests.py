@@ -35,6 +35,7 @@ from protocol.contracts.controls.records import (
 )
 from protocol.contracts.controls.reversal_holds import free_holds, place_holds
 from protocol.contracts.controls.roles import SUPERVISORS
+from protocol.contracts.controls.shortages import record_shortages
 from protocol.contracts.controls.stops import check_on_duty
 from protocol.contracts.controls.treasury_items import TreasuryItem, find_item
 from protocol.contracts.controls_rules import ControlsRules
@@ -90,14 +91,18 @@ def request(
         if not accounts:
             fail(Code.ROLE, "controls.founder", None, maker)
         account = accounts[0]
-    calls = _count_plain_calls(read_template(ctx, program, 1))
+    template = read_template(ctx, program, 1)
+    calls = _count_plain_calls(template)
     own = [number for _, number in REQUESTS.scan_index(view, BY_MAKER, maker)]
     open_requests = len(
         [number for number in own if ITEM_REQUESTS.peek(view, ITEM_REQUESTS.key(number)) is None]
     )
     if open_requests >= OPEN_REQUESTS_MAX:
         fail(ControlsError.TOO_MANY, "controls.open_requests", OPEN_REQUESTS_MAX, open_requests + 1)
-    return file(ctx, program, maker, account, board_calls=calls if as_founding_board else None)
+    number = file(ctx, program, maker, account, board_calls=calls if as_founding_board else None)
+    if ControlsRules.of(ctx).reported_shortages:
+        record_shortages(ctx, number, template)
+    return number
 
 
 def file(

@@ -21,6 +21,7 @@ from protocol.contracts.controls.officers import Officers
 from protocol.contracts.controls.persons import find_person
 from protocol.contracts.controls.records import CASH_CEILINGS, CashCeiling
 from protocol.contracts.controls.roles import CASHIER, ELECTED, list_incompatible
+from protocol.contracts.controls.shortages import clear_shortage
 from protocol.contracts.controls.signed_contacts import record_signed_contacts
 from protocol.contracts.controls.stops import put_mark, put_stop
 from protocol.contracts.controls_rules import ControlsRules
@@ -122,6 +123,11 @@ def _confirm_for_founders(ctx: Context, _result: Value, account: Address, *_: Va
     RECOVERIES.put(ctx.view, RECOVERIES.key(account), replace(recovery, confirmed=True))
 
 
+def _note_count(ctx: Context, result: Value, cashier: Address, asset: int, *_: Value) -> None:
+    clear_slips(ctx, result, cashier, asset)
+    clear_shortage(ctx.view, cashier, asset)
+
+
 def _note_recovery(ctx: Context, is_recovered: Value, account: Address) -> None:
     if is_recovered:
         put_mark(ctx, account)
@@ -137,7 +143,7 @@ BEFORE: Final[dict[str, Callable[..., None]]] = {
 
 AFTER: Final[dict[str, Callable[..., None]]] = {
     "assets.freeze": note_freeze,
-    "assets.count_cash": clear_slips,
+    "assets.count_cash": _note_count,
     "controls.set_limits": follow_bylaw,
     "controls.reset_limits": follow_repeal,
     "directory.set_contacts": record_signed_contacts,

@@ -49,7 +49,7 @@ class TillStatus(Form):
     """A till, which is open, counted (its count waits as `request`) or closed.
 
     `difference` is that of the count, negative for a shortage. `pending` awaits a second count. `owed` is
-    what the teller owes for all shortages.
+    what the teller owes for all shortages, and `reportedShort` is one that no second officer has confirmed.
     """
 
     teller: str
@@ -60,6 +60,7 @@ class TillStatus(Form):
     request: int
     moved_day: int | None
     owed: str
+    reported_short: str
 
 
 class MonthCheck(Form):

@@ -2,6 +2,7 @@
 
 from typing import Any
 
+from node.backoffice.controls.open_requests import list_about_member
 from node.backoffice.counter.accounts import (
     Holder,
     MemberAccount,
@@ -13,9 +14,10 @@ from node.backoffice.counter.transactions import list_recent
 from node.gateway.dispatch import Method
 from node.gateway.method_access import Access, Log
 from node.gateway.methods.directory import DirectoryRecord, DirectoryRecordParams, get_record
+from node.gateway.methods.due import make_moment
 from node.gateway.methods.officers import Cash, list_cash
 from node.gateway.methods.param_types import Number, Params
-from node.gateway.methods.staff.till import TransactionLine, show_line
+from node.gateway.methods.staff.till import OpenRequest, TransactionLine, show_line, show_notices
 from node.gateway.methods.statements import LoanStanding, find_holder, find_today, open_books
 from node.gateway.permissions import engagements
 from node.gateway.permissions.offices import REGISTRAR, STAFF
@@ -41,7 +43,7 @@ class FileAccount(Form):
     """The current account, a savings account, or the shares of one class.
 
     `available` can be withdrawn today. `rates` are ppm a year for each band, `matures` is the day on which a
-    term deposit ends or 0, and `locked` is held for guarantees and the member's own loans. `underLien`
+    term deposit ends or 0, and `locked` is held for guarantees, own loans and reversals. `underLien`
     is not available either, but can repay the debt for which it is held.
     """
 
@@ -109,6 +111,7 @@ class MemberFile(Form):
     loans: list[LoanStanding]
     guarantees: list[FileGuarantee]
     pending: list[Cash]
+    requests: list[OpenRequest]
     transactions: list[TransactionLine]
 
 
@@ -135,6 +138,7 @@ async def get_file(call: Call, params: MemberParams) -> MemberFile:
             loans=list(map(LoanStanding.of, loans)),
             guarantees=list(map(FileGuarantee.of, list_guarantees(view, holder, loans))),
             pending=_list_pending(call, view, holder),
+            requests=show_notices(call, list_about_member(make_moment(call, view), row.account)),
             transactions=[show_line(call, books, line) for line in list_recent(books, holder, accounts)],
         )
 

@@ -4,13 +4,16 @@ from typing import Annotated, Any, Final
 
 import msgspec
 
+from node.backoffice.controls.open_requests import Notice, NoticeKind, is_reversal_filed, list_about_tills
 from node.backoffice.counter.accounts import Holder
 from node.backoffice.counter.journal import Books
 from node.backoffice.counter.receipts import Slip, read_deposit, read_transaction
 from node.backoffice.counter.transactions import OTHER, Target, Transaction
+from node.backoffice.reminders.cash import list_second_counters
 from node.client.exports.descriptions import describe_memo
 from node.client.json_values import parse_network_address
 from node.common.i18n.message import Translator, _
+from node.common.i18n.translation import translate
 from node.common.journal.model import Days, ExportContext
 from node.common.journal.postings import Posting, class_of, owner_of
 from node.common.rpc_errors import RpcFailure
@@ -18,6 +21,7 @@ from node.gateway.dispatch import Method
 from node.gateway.labels import label_posting
 from node.gateway.method_access import Access, Log
 from node.gateway.methods.books import Day, parse_day
+from node.gateway.methods.due import make_moment
 from node.gateway.methods.officers import Cash, Headroom, compute_headroom, list_cash
 from node.gateway.methods.param_types import AddressParam, HeightParam, Number, Params
 from node.gateway.methods.statements import (
@@ -94,12 +98,24 @@ class OwnTill(Form):
     receipts_today: int
 
 
+class OpenRequest(Form):
+    """A request that waits, or a reported shortage, in words."""
+
+    request: int
+    kind: NoticeKind
+    text: str
+
+
 class NamedTill(Form):
-    """A till. Its balance is shown to custodians and to those who check tills."""
+    """A till. Its balance is shown to custodians and to those who check tills.
+
+    They and its own teller also see its `requests`.
+    """
 
     teller: str
     is_serving: bool
     balance: str | None
+    requests: list[OpenRequest]
 
 
 class Counter(Form):
@@ -115,6 +131,7 @@ class Counter(Form):
     checks_tills: bool
     can_count: bool
     can_split: bool
+    gives_second_count: bool
 
 
 class DepositState(ReceiptRef):
@@ -202,19 +219,32 @@ async def get_counter(call: Call, params: CounterParams) -> Counter:
             {one: _count_cash(view, one, asset) for one in serving},
         )
         sees_balances = checks or officer in custodians
+        visible = [teller for teller in serving if sees_balances or teller == officer]
+        notices = list_about_tills(make_moment(call, view), asset, visible)
         return Counter(
             till=_show_own_till(call, view, officer, asset) if serving.get(officer) else None,
             tills=[
-                NamedTill(call.name(teller), is_serving, str(balances[teller]) if sees_balances else None)
+                NamedTill(
+                    call.name(teller),
+                    is_serving,
+                    str(balances[teller]) if sees_balances else None,
+                    show_notices(call, notices.get(teller, [])),
+                )
                 for teller, is_serving in serving.items()
-                if is_serving or balances[teller]
+                if is_serving or balances[teller] or notices.get(teller)
             ],
             custodians=list(map(call.name, custodians)),
             pending=list_cash(call, view, asset) if checks or serving.get(officer) else [],
             checks_tills=checks,
             can_count=AssetsRules.after(view).till_counts,
             can_split=can_split(view),
+            gives_second_count=officer in list_second_counters(view, asset),
         )
+
+
+def show_notices(call: Call, notices: list[Notice]) -> list[OpenRequest]:
+    """Return notices in the caller's language."""
+    return [OpenRequest(one.request, one.kind, translate(one.text, call.language)) for one in notices]
 
 
 def _count_cash(view: View, teller: Address, asset: int) -> int:
@@ -285,7 +315,10 @@ def _show_deposit(call: Call, view: View, receipt: ReceiptId) -> DepositState:
         ReceiptState.words()[row.state],
         row.slip.decode(errors="replace"),
         None if reversal is None else reversal.reason,
-        row.state == ReceiptState.CREDITED and is_recent and can_split(view),
+        row.state == ReceiptState.CREDITED
+        and is_recent
+        and can_split(view)
+        and not is_reversal_filed(view, receipt, row.member),
     )
 
 

@@ -73,7 +73,14 @@ function addressForm(channels) {
       hint(t('notifications.detailNote')),
     ],
     t('notifications.save'),
-    (typed) => send('on', { channel, address: typed.address, language: language(), has_detail: detail === 'full', debits_above: typed.debitsAbove }),
+    (typed) =>
+      send('on', {
+        channel,
+        address: typed.address,
+        language: language(),
+        has_detail: detail === 'full',
+        debits_above: typed.debitsAbove,
+      }),
   );
 }
 

@@ -34,7 +34,11 @@ const sayChange = ({ field, old, new: now }) =>
     : t('profile.changed', { field: label(field), old: old || t('profile.empty'), now: now || t('profile.empty') });
 
 const pendingNotice = ({ changes }) =>
-  h('div.notice', h('p', t('profile.proposed')), changes?.map((one) => h('p', sayChange(one))));
+  h(
+    'div.notice',
+    h('p', t('profile.proposed')),
+    changes?.map((one) => h('p', sayChange(one))),
+  );
 
 function details({ state, member, details: own, contacts, pending }) {
   return card(

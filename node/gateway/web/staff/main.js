@@ -16,6 +16,7 @@ import { explainRefusal } from './parts.js';
 import { forgetSearches, loadWanted, refreshNameless, refreshPeople } from './people.js';
 import { SCREENS, mayOpen } from './screens.js';
 import { addStaffTexts } from './texts.js';
+import { warnOfVoidedCounts } from './till/requests.js';
 import { user } from './user.js';
 import * as MODULES from './*/screen.js';
 
@@ -153,6 +154,7 @@ async function renew() {
 
 function start() {
   visit.isStaff = true;
+  visit.warn = warnOfVoidedCounts;
   addStaffTexts();
   applyPreferences();
   refusals.explain = explainRefusal;

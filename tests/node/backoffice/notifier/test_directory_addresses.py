@@ -86,7 +86,7 @@ def test_the_old_phone_and_email_hear_once_of_a_change_before_it_counts(post):
     post.village.ok("reg", "--yes directory edit 4 --phone 0799000000 --email other@members.test")
     assert count_warnings(post) == (["tumaini"], ["0700000010"])
     assert find_address(post, "m0") == "tumaini@members.test"
-    post.village.advance(2 * DAY + 60)
+    post.village.ok("till", "--yes approvals approve 1")
     post.start(FROM_DIRECTORY)
     assert count_warnings(post) == ([], []) and find_address(post, "m0") == "other@members.test"
 

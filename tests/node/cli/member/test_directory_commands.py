@@ -42,10 +42,11 @@ def test_a_founding_names_its_directory_nodes_or_leaves_the_decision_to_the_memb
         Founded(members=5, directory={"nodes": ["south"]})
 
 
-def test_a_bank_account_counts_after_a_second_officer_or_two_days_and_is_then_found(town):
+def test_a_bank_account_counts_after_a_second_officer_and_is_then_found(town):
     town.ok("reg", "--yes directory edit 4 --bank-account 'de12 0000 0000 0000 0010 14'")
-    assert "Matches: 0" in town.ok("till", "directory search DE12000000000000001014")
     town.coop.wait(2 * DAY + 60)
+    assert "Matches: 0" in town.ok("till", "directory search DE12000000000000001014")
+    town.ok("till", "--yes approvals approve 1")
     assert "member 4" in town.ok("till", "directory search DE12000000000000001014")
     assert "bank accounts DE12000000000000001014" in town.ok("m0", "directory show")
 
@@ -57,8 +58,9 @@ def test_staff_search_show_and_edit_and_a_member_sees_only_their_own_record(town
     edited = town.ok("reg", "--yes directory edit 4 --address 'Mill Lane 3' --phone '0700 000011'")
     assert "same phone number: member 5" in edited and "verified again" not in edited
     shown = town.ok("m0", "directory show")
-    assert 'Salma Kiptavo changed address from "" to "Mill Lane 3"' in shown and "wait for approval" in shown
-    town.coop.wait(2 * DAY + 60)
+    assert "waits for a second officer" in shown
+    town.ok("till", "--yes approvals approve 1")
+    assert 'Salma Kiptavo changed address from "" to "Mill Lane 3"' in town.ok("m0", "directory show")
     assert town.json("till", "directory show 4")["contacts"]["phones"] == ["0700 000011"]
     for line, refusal in (
         ("4 --address 'Mill Lane 3'", "directory.unchanged"),

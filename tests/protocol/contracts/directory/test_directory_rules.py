@@ -22,7 +22,7 @@ from protocol.errors import Code, Rejected
 from protocol.vm.view import View
 from tests.bench.gas_cases import by, by_both, gov, keep_gas_case
 from tests.protocol.calls import directory
-from tests.protocol.founded import DAY, DOC, c, staffed
+from tests.protocol.founded import DAY, DOC, FORM, c, staffed
 from tests.protocol.ledger_world import person
 
 RECORD, CONTACTS, NEW, NEWER = (crypto.sha256(bytes([n])) for n in range(4))
@@ -30,8 +30,8 @@ NOTE, ATTACHMENT = EntryKind.NOTE, EntryKind.ATTACHMENT
 
 
 @cache
-def _with_records():
-    coop = staffed()
+def _with_records(form=FORM):
+    coop = staffed(form=form)
     coop.ada, coop.applicant = coop.members[20], person("applicant")
     coop.number[coop.applicant] = coop.do(coop.registrar, c("members.apply", 1, coop.applicant, DOC, None))
     people = (coop.ada, coop.applicant, coop.registrar, coop.till)
@@ -64,8 +64,8 @@ def test_each_method_succeeds_for_whom_it_is_meant(coop):
     registrar, ada = coop.registrar, coop.ada
     coop.do(registrar, c("directory.propose_contacts", ada, NEW), c("directory.attach", ada, NOTE, NEW))
     keep_gas_case(coop, by(registrar, directory.add_record(coop.members[21], NEW, NEWER)))
-    keep_gas_case(coop, by(registrar, directory.set_record(ada, RECORD, NEWER)))
-    keep_gas_case(coop, by(registrar, directory.set_identity(ada, RECORD, NEWER)))
+    keep_gas_case(coop, by_both(registrar, coop.till, directory.set_record(ada, RECORD, NEWER)))
+    keep_gas_case(coop, by_both(registrar, coop.till, directory.set_identity(ada, RECORD, NEWER)))
     keep_gas_case(coop, by(registrar, directory.propose_contacts(ada, NEWER)))
     keep_gas_case(coop, by_both(registrar, coop.till, directory.set_contacts(ada, CONTACTS, NEW)))
     keep_gas_case(coop, by(ada, directory.set_own_entry(ada, EntryKind.NOMINEES, None, NEWER)))
@@ -79,7 +79,7 @@ def test_each_method_succeeds_for_whom_it_is_meant(coop):
 
 
 def test_of_two_edits_of_one_version_the_second_is_refused(coop):
-    coop.do(coop.registrar, c("directory.set_record", coop.ada, RECORD, NEW))
+    coop.file(coop.registrar, [coop.till], c("directory.set_record", coop.ada, RECORD, NEW))
     assert (
         coop.send(coop.registrar, c("directory.set_record", coop.ada, RECORD, NEWER)).code
         == DirectoryError.STALE
@@ -105,22 +105,23 @@ def test_only_a_registrar_edits_a_record_and_not_their_own_alone(coop):
         assert coop.send(who, c("directory.set_record", coop.ada, RECORD, NEW)).code == Code.ROLE
     own = c("directory.set_record", coop.registrar, RECORD, NEW)
     assert coop.send(coop.registrar, own).code == ControlsError.SIGNATURES
-    assert coop.file(coop.registrar, coop.directors[:1], own)[1] == 0
+    assert coop.checked(coop.registrar, own) == (2, 0)
 
 
 def test_a_new_name_or_id_ends_the_verification_and_other_changes_keep_it(coop):
     def level():
         return coop.ask("members", "member", coop.number[coop.ada]).kyc_level
 
-    coop.do(coop.registrar, c("directory.set_record", coop.ada, RECORD, NEW))
+    coop.file(coop.registrar, [coop.till], c("directory.set_record", coop.ada, RECORD, NEW))
     number, _ = ask_for_contacts(coop, coop.ada)
     coop.approve(coop.till, number)
     assert (counting(coop, coop.ada, EntryKind.CONTACTS), level()) == (NEW, 1)
-    coop.do(coop.registrar, c("directory.set_identity", coop.ada, NEW, NEWER))
+    coop.file(coop.registrar, [coop.till], c("directory.set_identity", coop.ada, NEW, NEWER))
     assert level() == 0
 
 
-def test_one_registrar_changes_a_phone_only_after_48_hours_in_the_queue(coop):
+def test_under_controls_1_one_registrar_changes_a_phone_after_48_hours_in_the_queue():
+    coop = _with_records(2).fork()
     change = c("directory.set_contacts", coop.ada, CONTACTS, NEW)
     proposal = c("directory.propose_contacts", coop.ada, NEW)
     assert coop.send(coop.registrar, proposal, change, beside=[coop.members[21]]).code == ControlsError.WAIT
@@ -132,7 +133,15 @@ def test_one_registrar_changes_a_phone_only_after_48_hours_in_the_queue(coop):
     assert counting(coop, coop.ada, EntryKind.PROPOSED_CONTACTS) is None
 
 
-def test_a_second_officer_ends_the_wait(coop):
+def test_under_controls_1_a_bylaw_can_ask_for_a_second_officer():
+    coop = _with_records(2).fork()
+    coop.pass_bylaw(c("controls.set_limits", DutyKind.CONTACT_CHANGE, 0, 0, ANY, 0, 0, 0))
+    assert ask_for_contacts(coop, coop.ada)[1] == ControlsError.SIGNATURES
+
+
+@pytest.mark.parametrize("form", [2, FORM])
+def test_a_second_officer_puts_a_new_phone_into_effect(form):
+    coop = _with_records(form).fork()
     number, _ = ask_for_contacts(coop, coop.ada)
     (need,) = coop.ask("controls", "needs", number)
     assert {coop.till.address, coop.directors[0].address} <= set(need.eligible)
@@ -211,9 +220,7 @@ def test_the_fullest_file_is_erased_once_the_retention_period_after_leaving_has_
     with pytest.raises(Rejected):
         coop.send(coop.registrar, c("directory.set_retention", RETENTION_DAYS_MAX + 1))
     assert coop.send(coop.directors[0], c("directory.set_retention", 0)).code != 0
-    no_waiting_alone = c("controls.set_limits", DutyKind.CONTACT_CHANGE, 0, 0, ANY, 0, 0, 0)
-    coop.pass_bylaw(c("directory.set_retention", 3), no_waiting_alone)
-    assert ask_for_contacts(coop, coop.ada)[1] == ControlsError.SIGNATURES
+    coop.pass_bylaw(c("directory.set_retention", 3))
     for in_use in (who, coop.till):
         assert coop.send(coop.registrar, c("directory.erase", in_use)).code == DirectoryError.IN_USE
     coop.do(who, c("members.decline", coop.number[who]))

@@ -22,8 +22,7 @@ export const TEXTS = {
   'profile.officer': 'Staff',
   'profile.onFile': 'On file at the co-op',
   'profile.program': 'A program of the co-op, such as the notification service',
-  'profile.proposed':
-    'This change is waiting to take effect. If you did not ask for it, tell a teller at once.',
+  'profile.proposed': 'This change is waiting to take effect. If you did not ask for it, tell a teller at once.',
   'profile.readers': 'Who opened your file',
   'profile.readersNote': 'Each server keeps its own list. If you do not know why somebody looked, ask a supervisor.',
   'profile.state.erased': 'Your personal details have been erased.',

@@ -15,7 +15,7 @@ const NAMED_LIMITS_MAX = 2;
 /** @returns {Matter} */
 const matter = (topic, tone, route, key, values) => ({ topic, tone, route, text: t(`dashboard.todo.${key}`, values) });
 
-function ofTill({ teller, state, difference, request, movedDay, owed }) {
+function ofTill({ teller, state, difference, request, movedDay, owed, reportedShort }) {
   const name = personName(teller);
   const [isShort, sum] = [BigInt(difference) < 0n, amount(difference.replace('-', ''))];
   const isCounted = state === 'counted';
@@ -25,6 +25,9 @@ function ofTill({ teller, state, difference, request, movedDay, owed }) {
   const hasDifference = difference !== '0' && isRecent;
   return [
     hasDifference && matter('cash', 'bad', route, told, { name, sum }),
+    reportedShort !== '0' &&
+      !(isCounted && difference === `-${reportedShort}`) &&
+      matter('cash', 'bad', 'dashboard/tills', 'reportedShort', { name, sum: amount(reportedShort) }),
     !hasDifference && owed !== '0' && matter('cash', 'warn', 'dashboard/tills', 'owed', { name, sum: amount(owed) }),
     state === 'open' &&
       movedDay < today() &&

@@ -3,7 +3,7 @@
 import { act } from '../../act.js';
 import { amountField, choice, draft, form, numberField, openSheet, signButton, write } from '../../controls.js';
 import { h } from '../../dom.js';
-import { dateOfDay, t } from '../../i18n.js';
+import { dateOfDay, hasText, t } from '../../i18n.js';
 import { amount, plainAmount, price, total } from '../../money.js';
 import { call } from '../../rpc.js';
 import { banner } from '../parts.js';
@@ -14,6 +14,12 @@ import { mayAddNotes, noteField, readNote, recordReason, sayDecision } from './n
 const describeLoan = ({ loan, productName, member }) =>
   h('p', t('loans.ofMember', { n: loan, product: productName, who: personText(member) }));
 
+/** @param {{request: number, method: string}} open a request of the loan's file */
+export function requestBanner({ request, method }) {
+  const text = hasText(`loans.waits.${method}`) ? t(`loans.waits.${method}`) : t('loans.waits.other');
+  return banner('warn', text, h('a', { href: `#approvals/${request}` }, t('loans.seeRequest')));
+}
+
 /** Without a directory there is no place for a reason, unless the method itself takes its digest. */
 const reasonField = () => mayAddNotes() && noteField('why', t('loans.reason'));
 
@@ -22,11 +28,14 @@ function openForm(title, view) {
   openSheet(title, view);
 }
 
-async function sign({ loan }, makeCall, { more = null, isReasonNeeded = mayAddNotes() } = {}) {
+async function sign({ loan, requests }, makeCall, { more = null, isReasonNeeded = mayAddNotes() } = {}) {
   const text = readNote('why', isReasonNeeded);
   if (text === null) return;
   const { digest, calls, note } = await recordReason(loan, text);
-  await act([...calls, makeCall(digest)], { say: sayDecision, more: () => [describeLoan(loan), more?.(), note?.()] });
+  await act([...calls, makeCall(digest)], {
+    say: sayDecision,
+    more: () => [describeLoan(loan), requests.map(requestBanner), more?.(), note?.()],
+  });
 }
 
 /**

@@ -1,14 +1,14 @@
 // The file of a loan that was paid out: balances, schedule, repayments, security and notes.
 import { signButton } from '../../controls.js';
 import { h } from '../../dom.js';
-import { dateOfDay, hasText, t, today } from '../../i18n.js';
+import { dateOfDay, t, today } from '../../i18n.js';
 import { amount, total } from '../../money.js';
 import { list } from '../list.js';
 import { badge, banner, head, keyFigure, panel, split } from '../parts.js';
 import { person, personText } from '../people.js';
 import { mayOpen } from '../screens.js';
 import { ruleName } from './appraisal.js';
-import { askToReschedule, askToReverse, askToWaive, askToWriteOff } from './corrections.js';
+import { askToReschedule, askToReverse, askToWaive, askToWriteOff, requestBanner } from './corrections.js';
 import { describeTerm, instalment, securityTable, statusBadge } from './labels.js';
 import { askForNote, mayAddNotes, noteList } from './notes.js';
 
@@ -119,11 +119,6 @@ function borrowerCard(file) {
   );
 }
 
-function waiting({ request, method }) {
-  const text = hasText(`loans.waits.${method}`) ? t(`loans.waits.${method}`) : t('loans.waits.other');
-  return banner('warn', text, h('a', { href: `#approvals/${request}` }, t('loans.seeRequest')));
-}
-
 /** @param {any} file the answer of `staff_getLoan` */
 export function loanFile(file) {
   const { loan, actions, requests, asksRows, notes, due } = file;
@@ -139,7 +134,7 @@ export function loanFile(file) {
       offer('write_off', askToWriteOff),
       offer('reschedule', askToReschedule, asksRows ? 'main' : 'second'),
     ),
-    requests.map(waiting),
+    requests.map(requestBanner),
     asksRows > 0 && !isFiled('reschedule') && banner('warn', t('loans.asksRows', { n: asksRows })),
     keyFigures(file),
     split(

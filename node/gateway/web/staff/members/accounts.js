@@ -21,16 +21,18 @@ function table(label, headings, lines) {
   return h('table', { 'aria-label': label }, h('thead', h('tr', headings.map(heading))), h('tbody', lines));
 }
 
-function describeAccount(one, { guarantees, member }) {
+function describeAccount(one, { guarantees, member, requests }) {
   if (one.kind === 'current') return t('members.forPayments');
   if (one.kind === 'shares') return t('members.sharesOf', { n: one.shares, sum: amount(one.par) });
   const rate = [...new Set([one.rates[0], one.rates.at(-1)])].map(percent).join(' – ');
   const isGuarantor = guarantees.some(({ guarantor, held }) => guarantor === member && held === one.locked);
+  const isReversing = requests.some(({ kind }) => kind === 'reversal');
+  const held = isGuarantor ? 'members.heldAsGuarantee' : isReversing ? 'till.held' : 'members.held';
   return dotted(
     t('aYear', { rate }),
     one.matures > 0 && t('members.matures', { day: dateOfDay(one.matures) }),
     one.isKeptUntilExit ? t('members.untilExit') : one.noticeDays > 0 && t('members.notice', { n: one.noticeDays }),
-    BigInt(one.locked) > 0n && t(isGuarantor ? 'members.heldAsGuarantee' : 'members.held', { sum: amount(one.locked) }),
+    BigInt(one.locked) > 0n && t(held, { sum: amount(one.locked) }),
     BigInt(one.underLien) > 0n && t('members.underLien', { sum: amount(one.underLien) }),
   );
 }

@@ -19,7 +19,9 @@ export const changesRecord = ({ name }) => CHANGING.includes(name);
  */
 export async function loadRecordChanges(calls) {
   const accounts = new Set(calls.filter(changesRecord).map(({ values }) => values.account));
-  const answers = await Promise.all([...accounts].map((account) => ask({ 'record?': ['directory_getRecord', { account }] })));
+  const answers = await Promise.all(
+    [...accounts].map((account) => ask({ 'record?': ['directory_getRecord', { account }] })),
+  );
   const pending = answers.flatMap(({ record }) => record?.pending ?? []);
   const pictures = pending.flatMap(({ changes }) => changes ?? []).filter(isPicture);
   await Promise.all(pictures.flatMap((one) => [loadPicture(one.old), loadPicture(one.new)]));

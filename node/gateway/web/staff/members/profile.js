@@ -4,6 +4,7 @@ import { h } from '../../dom.js';
 import { date, dateOfDay, t } from '../../i18n.js';
 import { facts } from '../../parts.js';
 import { avatar, badge, banner } from '../parts.js';
+import { requestBanners } from '../till/requests.js';
 import { nameIn, saying } from '../till/saying.js';
 import { findPicture, showPicture } from './files.js';
 
@@ -46,13 +47,14 @@ export const describeId = (details) => [details?.idType, details?.idNumber].filt
 export const describeBorn = (iso) => dateOfDay(Date.parse(iso) / 86_400_000);
 
 /** The warnings about a member. Every confirmation repeats them. @param {any} file */
-export function statusBanners({ status, until, isDormant, estateFrom }) {
+export function statusBanners({ status, until, isDormant, estateFrom, requests }) {
   const gaps = { day: date(until), estate: date(estateFrom) };
   const note = status === 'deceased' && !until ? 'estateOpen' : status;
   return [
     !UNREMARKABLE.includes(status) &&
       banner(TONES[status] ?? 'bad', t(`members.banner.${status}`), t(`members.bannerNote.${note}`, gaps)),
     isDormant && banner('warn', t('members.banner.dormant'), t('members.bannerNote.dormant')),
+    requestBanners(requests),
   ];
 }
 

@@ -22,7 +22,7 @@ const whose = ({ member, memberNumber }) => ({ address: member, member: memberNu
 const sayPending = (method, key, hold, gaps) =>
   saying({ method, word: ({ values }, _, tense) => (values.hold === hold ? t(`${key}.${tense}`, gaps) : null) });
 
-function depositButtons(one, { till, canSplit }, gaps) {
+function depositButtons(one, { till, canSplit, givesSecondCount }, gaps) {
   const { hold, receipt, cashier, memberNumber } = one;
   const isOwn = cashier === me.address;
   const place = receipt && memberNumber && { member: memberNumber, teller: cashier, receipt };
@@ -30,12 +30,13 @@ function depositButtons(one, { till, canSplit }, gaps) {
   const confirm = () =>
     act([[method, { hold }]], {
       say: sayPending(method, 'till.confirm', hold, gaps),
-      finish: place && (() => issueReceipt(place)),
+      finish: till && place && (() => issueReceipt(place)),
     });
   const refund = () =>
     act([['assets.refund_cash', { hold }]], { say: sayPending('assets.refund_cash', 'till.refund', hold, gaps) });
   return [
-    till && (!isOwn || receipt) && signButton(t(isOwn ? 'till.askToCount' : 'till.confirm'), confirm, 'quiet'),
+    (receipt ? givesSecondCount : till && !isOwn) &&
+      signButton(t(isOwn ? 'till.askToCount' : 'till.confirm'), confirm, 'quiet'),
     till && receipt && signButton(t('till.refund'), refund, 'link'),
     place && reprintButton(memberNumber, { deposit: place, height: 0, index: 0 }, true),
   ];

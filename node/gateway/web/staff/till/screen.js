@@ -14,9 +14,10 @@ import { holds } from '../user.js';
 import { bankButton, countButton, drawButton, handOverButton, tillName } from './moves.js';
 import { pendingItem, reverseButton } from './pending.js';
 import { numberOf, postedBanner, reprintButton, stateBadge } from './receipts.js';
+import { keepCounter, requestBanners } from './requests.js';
 
 /** The user's own till, the other tills, and the cash that waits. */
-export const loadCounter = () => call('staff_getCounter', { officer: me.address, asset: me.asset });
+export const loadCounter = () => call('staff_getCounter', { officer: me.address, asset: me.asset }).then(keepCounter);
 
 /** @param {string[]} rest */
 export async function load([code, day = isoDay(today())]) {
@@ -87,25 +88,28 @@ function entriesPanel({ entries, teller, day }) {
 
 const dateOfIso = (day) => dateOfDay(Date.parse(day) / 86_400_000);
 
-function dayFacts({ opening, sums, closing, counted, difference, owed }) {
+function dayFacts({ opening, sums, closing, counted, difference, owed }, isWaiting) {
   return facts(
     [t('statement.opening'), amount(opening)],
     ...sums.map((one) => [`${capitalised(one.label)} (${one.entries})`, amount(one.amount)]),
     [t('statement.closing'), amount(closing)],
-    [t('till.countedFact'), counted === null ? t('till.notCounted') : amount(counted)],
+    [t('till.countedFact'), counted === null ? t(isWaiting ? 'till.countWaits' : 'till.notCounted') : amount(counted)],
     counted !== null && [t('till.difference'), amount(difference)],
     BigInt(owed) > 0n && [t('till.owed'), amount(owed)],
   );
 }
 
-function dayPanel({ summary, teller, day }) {
+function dayPanel({ summary, teller, day, counter }) {
+  const requests = counter.tills.find((one) => one.teller === teller)?.requests ?? [];
+  const isWaiting = day === isoDay(today()) && requests.some(({ kind }) => kind === 'count');
+  const report = () => dayFacts(summary, isWaiting);
   const signatures = () => ['till.teller', 'till.checker'].map((key) => h('p.signature', t(key)));
   const heading = { title: t('till.dayReport'), note: `${tillName(teller)} · ${dateOfIso(day)}`, paper: 'a5' };
-  const printDay = () => printDocument(/** @type {any} */ (heading), h('div.receipt', dayFacts(summary), signatures()));
+  const printDay = () => printDocument(/** @type {any} */ (heading), h('div.receipt', report(), signatures()));
   return panel(
     t('till.dayReport'),
     button(t('till.printDay'), printDay, 'link'),
-    dayFacts(summary),
+    report(),
     summary.movedSince && hint(t('till.movedSince')),
   );
 }
@@ -141,12 +145,16 @@ function tillsPanel({ tills, custodians, checksTills, canCount }) {
   );
 }
 
-function pendingPanel(counter) {
+function pendingPanel(counter, teller) {
+  const tills = counter.tills.filter((one) => one.requests.length && [one.teller, null].includes(teller));
+  const requests = tills.map((one) => [!teller && h('h3', tillName(one.teller)), requestBanners(one.requests)]);
   const items = counter.pending.filter((one) => one.isIn || one.cashier === me.address || !counter.till);
   return panel(
     t('till.pending'),
     items.length > 0 && badge(items.length, 'warn'),
-    items.length ? items.map((one) => pendingItem(one, counter)) : h('p.empty', t('till.nothingPending')),
+    requests,
+    items.map((one) => pendingItem(one, counter)),
+    !items.length && !tills.length && h('p.empty', t('till.nothingPending')),
   );
 }
 
@@ -175,7 +183,7 @@ export function view(data) {
     split(
       [teller && entriesPanel(data), seesTills && tillsPanel(counter)],
       [
-        (counter.till || counter.checksTills) && pendingPanel(counter),
+        (counter.till || counter.checksTills) && pendingPanel(counter, teller),
         summary && dayPanel(data),
         counter.custodians.includes(me.address) && panel(t('till.bank'), null, h('p', t('till.bank.note'))),
       ],

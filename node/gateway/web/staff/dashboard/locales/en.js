@@ -43,6 +43,7 @@ export const TEXTS = {
   'dashboard.todo.stopped': 'The server {operator} is not responding',
   'dashboard.todo.countedShort': 'The till of {name} was counted {sum} short, and awaits a second count',
   'dashboard.todo.countedOver': 'The till of {name} was counted {sum} over, and awaits a second count',
+  'dashboard.todo.reportedShort': 'The till of {name} was reported {sum} short, and must be counted again',
   'dashboard.todo.closedShort': 'The till of {name} closed {sum} short',
   'dashboard.todo.closedOver': 'The till of {name} closed {sum} over',
   'dashboard.todo.owed': '{name} owes {sum} for shortages',

@@ -1,4 +1,4 @@
-"""What internal control adds to the rows of cash deposits, since `assets` knows no members or officers."""
+"""What internal control adds to the rows of cash work, since `assets` knows no members or officers."""
 
 from collections.abc import Callable
 from dataclasses import replace
@@ -13,8 +13,9 @@ from protocol.contracts.controls.officers import Officers
 from protocol.contracts.controls.persons import find_person
 from protocol.contracts.controls.roles import SECOND_OFFICERS
 from protocol.contracts.members.records import MemberStatus, find_by_account, get_member
+from protocol.errors import Code
 from protocol.types import Address
-from protocol.vm.context import Context
+from protocol.vm.context import Context, fail
 from protocol.vm.view import View
 
 
@@ -52,11 +53,21 @@ def _complete_refund(ctx: Context, act: Act, hold: int) -> Act:
     return Act(DutyKind.ROUTINE) if find_person(ctx.view, receipt.teller) in act.parties else act
 
 
+def _complete_hand_over(
+    ctx: Context, act: Act, cashier: Address, receiver: Address, asset: int, *_: Value
+) -> Act:
+    """Let a second officer ask for a hand-over too, as at a dismissal. The receiver still signs."""
+    if ctx.actor not in (cashier, receiver, *Officers(ctx.view).list_checkers(SECOND_OFFICERS)):
+        fail(Code.ROLE, "assets.cashier", asset, ctx.actor)
+    return act
+
+
 COMPLETIONS: Final[dict[str, Callable[..., Act]]] = {
     "assets.cash_in": _complete_deposit,
     "teller.deposit": _complete_deposit,
     "assets.confirm_cash": _complete_second_count,
     "teller.confirm": _complete_second_count,
     "assets.refund_cash": _complete_refund,
+    "assets.hand_over": _complete_hand_over,
 }
 """Functions that are given the context, the act that a method's row describes, and the arguments."""

@@ -429,11 +429,18 @@ class Account(Reader):
         Raises:
             Refused, OutcomeUnknown: as `Prepared.submit`.
         """
-        state, place = fetch_account(self.context, self.address), partial.tx.actors.index(self.address)
+        state = fetch_account(self.context, self.address)
+        return self._send(self._add_signatures(partial, state), state.height)
+
+    def cosign(self, partial: SignedTransaction) -> SignedTransaction:
+        """Add this account's signatures to a transaction that still needs others, without submitting it."""
+        return self._add_signatures(partial, fetch_account(self.context, self.address))
+
+    def _add_signatures(self, partial: SignedTransaction, state: AccountState) -> SignedTransaction:
+        place = partial.tx.actors.index(self.address)
         signatures = (*partial.signatures, *self._sign(partial.id, place))
         reveals = (*partial.reveals, *self._reveal(state, place))
-        signed = assemble(partial.tx, self.context.genesis.compute_hash(), signatures, reveals)
-        return self._send(signed, state.height)
+        return assemble(partial.tx, self.context.genesis.compute_hash(), signatures, reveals)
 
     def _compose(
         self, calls: Sequence["Value | AuthorisedCall"], cosigners: Sequence["Account"] = ()

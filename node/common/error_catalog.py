@@ -931,10 +931,23 @@ _MONEY: Final = (
         Retry.NEVER,
         _("This account is awaiting settlement of the estate."),
         _("The member is recorded as deceased."),
-        _(
-            "Ask the board to name the executor. If the record is wrong, bring the activation letter to the "
-            "counter."
-        ),
+        _("Ask the board to name the executor. If the record is wrong, ask the board to cancel it."),
+    ),
+    Entry(
+        1940,
+        "claim.stopped",
+        Retry.LATER,
+        _("This activation letter has been stopped."),
+        _("It was reported lost."),
+        _("Two officers can restore it, or two directors can replace it."),
+    ),
+    Entry(
+        1941,
+        "counter.malformed",
+        Retry.CHANGE,
+        _("This is not a counter transaction."),
+        _("It must be signed with a member's letter, name you, and do only that member's business."),
+        _("Ask the teller to begin again."),
     ),
     Entry(
         1945,

@@ -8,6 +8,7 @@ from typing import Any, Final, NamedTuple
 from node.backoffice.reminders.reminder import SharedReminder
 from node.common.rpc_errors import RpcFailure
 from node.wallet.activation import Claim
+from protocol.chain.transaction import SignedTransaction
 from protocol.contracts.lending.records import LOANS, LoanStatus, get_loan
 from protocol.contracts.members.records import MEMBERS, MemberStatus, get_member
 from protocol.types import Address
@@ -66,9 +67,10 @@ class LoansByMember:
 
 @dataclass(slots=True)
 class PendingItems:
-    """Pending activations by account, applicants, loan applications, and shared reminders."""
+    """Activations and counter transactions by account, applicants, loan applications, and reminders."""
 
     offers: dict[Address, Offer] = field(default_factory=dict)
+    for_witnesses: dict[Address, SignedTransaction] = field(default_factory=dict)
     applicants: Undecided = field(default_factory=Undecided)
     loans: Undecided = field(default_factory=Undecided)
     loans_by_member: LoansByMember = field(default_factory=LoansByMember)

@@ -7,21 +7,26 @@ at another; no gateway keeps a session.
 Its digest has a domain of its own: it is never a transaction or a vote. It travels as
 `Authorization: Member <base64url>`. What a member may read with it is in `permissions/`.
 
+At the counter, a proof by a member's activation letter is followed by a dot and the proof of a teller. The
+two together read what the member reads, so that the teller can fill in the member's forms.
+
 *Source*: docs/internals/ledger.md#privacy.
 """
 
 import base64
 import binascii
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import lru_cache
 from typing import Final
 
 from node.common.rpc_errors import RpcFailure
-from node.wallet.activation import list_letter_keys
+from node.wallet.activation import DESK, letter_policy, list_letter_keys
 from protocol import codec, crypto
 from protocol.codec import Reader as Fields
-from protocol.contracts.auth import find_policy
-from protocol.contracts.policies import address_of_key, list_keys
+from protocol.contracts.auth import find_policy, has_role
+from protocol.contracts.controls.barred_letters import find_letter_stop, is_reported_dead
+from protocol.contracts.controls.officers import Officers
+from protocol.contracts.policies import address_of_key, compute_address, list_keys
 from protocol.crypto import Domain
 from protocol.errors import Rejected
 from protocol.types import Address, Hash32, PublicKey
@@ -30,6 +35,7 @@ from protocol.vm.view import View
 SCHEME: Final = "member"
 SIGN_IN_SECONDS_MAX: Final = 12 * 3_600
 """How far ahead the expiry of a proof may lie."""
+COUNTER_SECONDS_MAX: Final = 3_600
 HOST_BYTES_MAX: Final = 253
 PROOF_BYTES_MAX: Final = 1_024
 _PROOFS_KEPT: Final = 4_096
@@ -43,6 +49,7 @@ class Proof:
     Args:
         host: name of the gateway, in lower case, without port.
         expires: seconds since 1970.
+        teller: beside whom an activation letter has signed.
     """
 
     genesis_hash: Hash32
@@ -50,6 +57,7 @@ class Proof:
     address: Address
     public_key: PublicKey
     expires: int
+    teller: "Proof | None" = None
 
 
 @lru_cache(_PROOFS_KEPT)
@@ -59,6 +67,11 @@ def parse_proof(text: str) -> Proof:
     Raises:
         RpcFailure: signin.malformed, signin.signature.
     """
+    own, dot, of_teller = text.partition(".")
+    return replace(_parse_one(own), teller=_parse_one(of_teller)) if dot else _parse_one(own)
+
+
+def _parse_one(text: str) -> Proof:
     try:
         raw = base64.b64decode(text + "=" * (-len(text) % 4), altchars=b"-_", validate=True)
         outer = Fields(codec.decode(raw, PROOF_BYTES_MAX), "sign-in", 2)
@@ -86,6 +99,8 @@ def check_place(proof: Proof, genesis_hash: Hash32, host: str) -> None:
     Raises:
         RpcFailure: signin.other_chain, signin.other_host.
     """
+    if proof.teller is not None:
+        check_place(proof.teller, genesis_hash, host)
     if proof.genesis_hash != genesis_hash:
         raise RpcFailure("signin.other_chain")
     if proof.host != host:
@@ -103,13 +118,29 @@ def check_now(proof: Proof, view: View, now: int) -> None:
     """
     if now >= proof.expires:
         raise RpcFailure("signin.expired", expires=proof.expires, now=now)
-    if proof.expires - now > SIGN_IN_SECONDS_MAX:
-        raise RpcFailure("signin.too_long", limit=SIGN_IN_SECONDS_MAX, asked=proof.expires - now)
+    limit = SIGN_IN_SECONDS_MAX if proof.teller is None else COUNTER_SECONDS_MAX
+    if proof.expires - now > limit:
+        raise RpcFailure("signin.too_long", limit=limit, asked=proof.expires - now)
     key, policy = proof.public_key, find_policy(view, proof.address)
-    if policy is None:
+    if proof.teller is not None:
+        check_now(proof.teller, view, now)
+        is_own = has_role(view, proof.teller.address, DESK) and _may_be_served(view, proof.address, key)
+    elif policy is None:
         is_own = address_of_key(key) == proof.address
     else:
         # A stolen letter reads nothing.
         is_own = key in list_keys(policy) and key not in list_letter_keys(policy)
     if not is_own:
         raise RpcFailure("signin.wrong_key")
+
+
+def is_letter_of(view: View, account: Address, key: PublicKey) -> bool:
+    """Return whether a key is that of an account's activation letter."""
+    policy = find_policy(view, account)
+    return key in list_letter_keys(policy) if policy else compute_address(letter_policy(key)) == account
+
+
+def _may_be_served(view: View, account: Address, key: PublicKey) -> bool:
+    """Return whether a letter opens its member's records. An officer's would open those of others too."""
+    is_barred = find_letter_stop(view, account) is not None or is_reported_dead(view, account)
+    return is_letter_of(view, account, key) and not is_barred and not Officers(view).is_officer(account)

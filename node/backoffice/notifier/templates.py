@@ -5,6 +5,7 @@ from typing import Any, NamedTuple
 
 from node.backoffice.notifier.sms import fits_in_sms
 from node.backoffice.reminders.bank import PAYMENT_KINDS
+from node.backoffice.reminders.counter import COUNTER_KIND
 from node.common.i18n.dates import say_day
 from node.common.i18n.message import Message, _, join_messages
 from node.common.i18n.translation import translate
@@ -52,6 +53,10 @@ def write_letter(
         subject, unsubscribe = _("Money has left your account at {name}", name=name), ""
     elif any(item["isUrgent"] for item in items):
         subject, unsubscribe = _("Something at {name} needs your attention now", name=name), ""
+    elif any(item["kind"] == COUNTER_KIND for item in items):
+        subject = _(
+            "Your activation letter was used at {name}. If that was not you, tell a supervisor", name=name
+        )
     elif all(item["kind"] in PAYMENT_KINDS for item in items):
         subject = _("There is news about a payment at {name}", name=name)
     elif soonest > sender.now:

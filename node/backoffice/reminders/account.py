@@ -5,6 +5,7 @@ from typing import Final, NamedTuple
 
 from node.backoffice.reminders.bank import find_account_to_tell, list_bank_notices
 from node.backoffice.reminders.cash import list_undone
+from node.backoffice.reminders.counter import list_counter_notices
 from node.backoffice.reminders.debts import list_debts
 from node.backoffice.reminders.guarantee_requests import find_member_to_tell, list_guarantee_requests
 from node.backoffice.reminders.leaving import list_exit
@@ -17,6 +18,7 @@ from protocol.contracts import auth, recovery, sched
 from protocol.contracts.activity import ACTIVITY, find_activity
 from protocol.contracts.assets.receipts import RECEIPTS, ReceiptState
 from protocol.contracts.charging.records import MONTHS_OF, get_charge, list_in_force
+from protocol.contracts.controls.counter_records import RECENT_CALLS, STOPPED_LETTERS
 from protocol.contracts.directory.records import ENTRIES, EntryKind
 from protocol.contracts.job_recovery import list_quarantined
 from protocol.contracts.lending import records as lending
@@ -24,6 +26,7 @@ from protocol.contracts.lending.posting import open_book
 from protocol.contracts.lending.product_records import get_product
 from protocol.contracts.lending.rules import LendingRules
 from protocol.contracts.members.records import MEMBERS, MemberStatus, get_member
+from protocol.contracts.policies import compute_address
 from protocol.contracts.restrictions import STOPS
 from protocol.contracts.savings import records as savings
 from protocol.contracts.security.records import list_given, list_guarantees
@@ -63,7 +66,7 @@ def list_own(at: StateAtTime, owner: Owner) -> list[Reminder]:
 def list_owners(view: View, changed: Iterable[bytes]) -> Iterator[Address]:
     """List the accounts for which a change of these state keys can be a matter to tell at once."""
     for key in changed:
-        for table in (auth.POLICIES, recovery.RECOVERIES, STOPS):
+        for table in (auth.POLICIES, recovery.RECOVERIES, RECENT_CALLS, STOPS):
             if key.startswith(table.prefix):
                 yield Address(key.removeprefix(table.prefix))
         if key.startswith(sched.JOBS.prefix):
@@ -83,6 +86,8 @@ def list_owners(view: View, changed: Iterable[bytes]) -> Iterator[Address]:
             owner, kind, __ = ENTRIES.parts(key)
             if kind == EntryKind.RECORD and find_change_time(view, owner):
                 yield owner
+        elif key.startswith(STOPPED_LETTERS.prefix):
+            yield STOPPED_LETTERS.parts(key)[0]
         elif key.startswith(ASKERS.prefix):
             yield get_member(view, ASKERS.parts(key)[1]).account
         elif key.startswith(REQUESTS.prefix):
@@ -116,7 +121,9 @@ def _list_key_changes(at: StateAtTime, owner: Owner) -> Iterator[Reminder]:
         )
         yield Reminder("recovery", str(row.job), "begun", text, "coop recover stop", row.ready_at, True)
     version = get_key_version(at.view, owner.account)
-    if owner.key_version is not None and version > owner.key_version:
+    stored = auth.POLICIES.get(at.view, auth.POLICIES.key(owner.account))
+    is_only_revealed = version == 1 and stored is not None and compute_address(stored.policy) == owner.account
+    if owner.key_version is not None and version > owner.key_version and not is_only_revealed:
         text = _("The keys of this account were changed. If that was not you, tell a teller at once")
         yield Reminder("key", str(version), "changed", text, is_urgent=True)
 
@@ -290,6 +297,10 @@ def _list_undone_cash(at: StateAtTime, owner: Owner) -> Iterator[Reminder]:
     return list_undone(at, owner.account)
 
 
+def _list_counter_notices(at: StateAtTime, owner: Owner) -> Iterator[Reminder]:
+    return list_counter_notices(at, owner.account)
+
+
 def _list_outside_money(at: StateAtTime, owner: Owner) -> Iterator[Reminder]:
     return list_bank_notices(at, owner.account, owner.member)
 
@@ -316,6 +327,7 @@ _SOURCES: Final = (
     _list_restrictions,
     _list_dormancy,
     _list_undone_cash,
+    _list_counter_notices,
     _list_outside_money,
     _list_instalments,
     _list_debts,

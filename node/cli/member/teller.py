@@ -1,11 +1,11 @@
 """`coop teller`: enrolment, activation, and service at the counter for members without a phone."""
 
 from pathlib import Path
-from typing import Annotated, Any
+from typing import Annotated, Any, TypeAlias
 
 from cyclopts import App, Parameter
 
-from node.backoffice import enrolment, teller
+from node.backoffice import enrolment, teller, witnessing
 from node.backoffice.enrolment import Holder, IssuedLetter
 from node.cli.member.actions import describe_calls, describe_receipt
 from node.cli.member.activate import prompt_code
@@ -15,6 +15,7 @@ from node.cli.member.devices import find_page
 from node.cli.member.kyc import open_register
 from node.cli.member.member_session import session, tr
 from node.cli.member.withdrawals import read_addition, read_request
+from node.cli.member.witnesses import check_signers, describe_waiting, sign_or_pass_on, sign_with_witnesses
 from node.cli.member.workflows import TerminalSender
 from node.client.activation import ActivationLetter, offer_saved_request
 from node.client.arguments import NOTHING, CallParser, split_call
@@ -25,7 +26,11 @@ from node.common.amounts import format_amount
 from node.wallet.member_register import Entry
 from protocol.chain.transaction import Transaction
 from protocol.codec import Value
+from protocol.contracts.controls import barred_letters
 from protocol.contracts.policies import address_of_key
+from protocol.types import Address
+
+Witnesses: TypeAlias = Annotated[tuple[str, ...], Parameter(negative=())]
 
 desk_app = App(
     name="teller",
@@ -141,6 +146,7 @@ def claim(
     file: Path | None = None,
     name: str = "",
     papers: Annotated[str, Parameter(name="--id-document")] = "",
+    witness: Witnesses = (),
     dry_run: bool = False,
 ) -> None:
     """List pending activations, or approve a device with the verification code that the member shows you.
@@ -151,6 +157,7 @@ def claim(
         name: Name of an applicant who is joining now, for the member directory or else your register.
         papers: ID document that the teller should ask to see, such as "ID card 2345678"; encrypted with the
             name.
+        witness: Officer who sees the member and signs too: a key name, contact, address or member number.
         dry_run: Show what would happen, without signing or sending anything.
     """
     if file is not None:
@@ -172,7 +179,14 @@ def claim(
         )
         if dry_run:
             return _show_unsimulated(sender.actor, partial.tx)
-        sender.countersign(partial)
+        if witness:  # The device has signed for a teller alone, so the letter must sign again.
+            letter = teller.identify_customer(
+                sender.account, register, prompt_code(), request["member"]
+            ).letter
+            sign_with_witnesses(sender, letter, partial.tx, witness)
+        else:
+            check_signers(sender, partial)
+            sender.countersign(partial)
     sender.show_receipt()
 
 
@@ -185,6 +199,7 @@ def pay(
     memo: str = NOTHING,
     currency: str = "",
     member: int | None = None,
+    witness: Witnesses = (),
     dry_run: bool = False,
 ) -> None:
     """Make a payment for a member without a phone, who enters the activation code; prints a slip.
@@ -195,17 +210,25 @@ def pay(
         memo: Memo for the payee; anyone can read it.
         currency: Currency symbol. Default: the co-op's currency.
         member: Member number, if the activation letter replaces a lost one.
+        witness: Officer who sees the member and signs too: a key name, contact, address or member number.
         dry_run: Show what would happen, without signing or sending anything.
     """
     minor, asset = parse_typed_amount(session.client(), amount, currency or None)
     shown = format_amount(minor, asset.decimals, asset.symbol)
     session.terminal.note(tr("The member pays {minor} to {who}.", minor=shown, who=who))
-    _serve([["assets.transfer", who, asset.symbol, amount, memo]], member, dry_run)
+    _serve([["assets.transfer", who, asset.symbol, amount, memo]], member, witness, dry_run)
 
 
 @desk_app.command(name="withdraw")
 def cash(
-    amount: str, ref: str, /, *, currency: str = "", member: int | None = None, dry_run: bool = False
+    amount: str,
+    ref: str,
+    /,
+    *,
+    currency: str = "",
+    member: int | None = None,
+    witness: Witnesses = (),
+    dry_run: bool = False,
 ) -> None:
     """Pay out cash to a member without a phone, who enters the activation code; for tellers.
 
@@ -214,12 +237,13 @@ def cash(
         ref: Number of the paper receipt.
         currency: Currency symbol. Default: the co-op's currency.
         member: Member number, if the activation letter replaces a lost one.
+        witness: Officer who sees the member and signs too: a key name, contact, address or member number.
         dry_run: Show what would happen, without signing or sending anything.
     """
     sender = TerminalSender(dry_run=dry_run)
     actor, letter = sender.actor, _prompt_letter(sender, member)
     cash_out = read_withdrawal(actor.words, letter.account, actor.account, currency, amount, ref)
-    _complete(sender, letter, teller.prepare_withdrawal(sender.account, letter, cash_out))
+    _complete(sender, letter, witness, teller.prepare_withdrawal(sender.account, letter, cash_out))
 
 
 @desk_app.command(name="add-destination")
@@ -231,6 +255,7 @@ def add_destination(
     kind: str = "bank",
     bank: str = "",
     member: int | None = None,
+    witness: Witnesses = (),
     dry_run: bool = False,
 ) -> None:
     """Add a destination for pay-outs for a member without a phone, who enters the activation code.
@@ -241,6 +266,7 @@ def add_destination(
         kind: bank, mpesa, wechat, alipay or token.
         bank: BIC or national bank code; an account number that is no IBAN needs it.
         member: Member number, if the activation letter replaces a lost one.
+        witness: Officer who sees the member and signs too: a key name, contact, address or member number.
         dry_run: Show what would happen, without signing or sending anything.
     """
     wanted, sender = (
@@ -250,12 +276,19 @@ def add_destination(
     letter = _prompt_letter(sender, member)
     calls, said = read_addition(sender.actor, letter.account, wanted)
     session.terminal.note(said)
-    _complete(sender, letter, teller.prepare_calls(sender.account, letter, calls))
+    _complete(sender, letter, witness, teller.prepare_calls(sender.account, letter, calls))
 
 
 @desk_app.command
 def payout(
-    amount: str, /, *, to: str, currency: str = "", member: int | None = None, dry_run: bool = False
+    amount: str,
+    /,
+    *,
+    to: str,
+    currency: str = "",
+    member: int | None = None,
+    witness: Witnesses = (),
+    dry_run: bool = False,
 ) -> None:
     """Request a pay-out for a member without a phone, who enters the activation code.
 
@@ -264,6 +297,7 @@ def payout(
         to: The member's destination, by the last digits of its number or by its kind.
         currency: Currency symbol. Default: the co-op's currency.
         member: Member number, if the activation letter replaces a lost one.
+        witness: Officer who sees the member and signs too: a key name, contact, address or member number.
         dry_run: Show what would happen, without signing or sending anything.
     """
     sender = TerminalSender(dry_run=dry_run)
@@ -272,7 +306,7 @@ def payout(
     chosen = find_destination(actor.signer, letter.account, to)
     call, said = read_request(actor, letter.account, chosen, asset.number, minor)
     session.terminal.note(said)
-    _complete(sender, letter, teller.prepare_calls(sender.account, letter, [call]))
+    _complete(sender, letter, witness, teller.prepare_calls(sender.account, letter, [call]))
 
 
 @desk_app.command(name="activate-group")
@@ -280,6 +314,7 @@ def claim_group(
     *holders: str,
     needed: Annotated[int, Parameter(name="--threshold")] = 2,
     member: int | None = None,
+    witness: Witnesses = (),
     dry_run: bool = False,
 ) -> None:
     """Transfer a group's account from its activation letter to its key holders; the code then stops working.
@@ -289,26 +324,32 @@ def claim_group(
             officer
         needed: Number of key holders who must sign.
         member: Member number, if the activation letter replaces a lost one.
+        witness: Officer who sees the member and signs too: a key name, contact, address or member number.
         dry_run: Show what would happen, without signing or sending anything.
     """
     sender = TerminalSender(dry_run=dry_run)
     key_holders = [_parse_holder(sender.actor, holder) for holder in holders]
     enrolment.make_group_policy(key_holders, needed)  # A mistake shows before the code is entered.
     letter = _prompt_letter(sender, member)
-    _complete(sender, letter, teller.prepare_group_activation(sender.account, letter, key_holders, needed))
+    _complete(
+        sender, letter, witness, teller.prepare_group_activation(sender.account, letter, key_holders, needed)
+    )
 
 
 @desk_app.command(name="call")
-def call_for(first: str, /, *further: str, member: int | None = None, dry_run: bool = False) -> None:
+def call_for(
+    first: str, /, *further: str, member: int | None = None, witness: Witnesses = (), dry_run: bool = False
+) -> None:
     """Run other calls as one transaction for a member without a phone: members.pay_fee 'shares.buy 1 5'.
 
     Args:
         first: Method and arguments, as in a proposal; omit the member's own account.
         further: Further calls.
         member: Member number, if the activation letter replaces a lost one.
+        witness: Officer who sees the member and signs too: a key name, contact, address or member number.
         dry_run: Show what would happen, without signing or sending anything.
     """
-    _serve([split_call(text) for text in (first, *further)], member, dry_run)
+    _serve([split_call(text) for text in (first, *further)], member, witness, dry_run)
 
 
 @desk_app.command
@@ -322,6 +363,77 @@ def reactivate(*, member: int | None = None, dry_run: bool = False) -> None:
     sender = TerminalSender(dry_run=dry_run)
     teller.reactivate(sender, _prompt_letter(sender, member))
     sender.show_receipt()
+
+
+@desk_app.command(name="witness")
+def sign_as_witness(code: str = "", /, *, dry_run: bool = False) -> None:
+    """List the counter transactions that wait for you, or sign one as the witness who sees the member.
+
+    Args:
+        code: Six digits, read from the teller's screen.
+        dry_run: Show what would happen, without signing or sending anything.
+    """
+    sender = TerminalSender(dry_run=dry_run)
+    if not code:
+        items = witnessing.list_waiting(sender.account)
+        shown = [{"code": item.code, "member": item.member} for item in items]
+        text = "\n".join(describe_waiting(sender.actor, item) for item in items)
+        return session.terminal.show(shown, text or tr("No transaction is waiting for you as a witness."))
+    waiting = witnessing.find_waiting(sender.account, code)
+    if dry_run:
+        return _show_unsimulated(sender.actor, waiting.signed.tx)
+    session.terminal.note(describe_waiting(sender.actor, waiting))
+    coop = sender.actor.client.call("page_getSetup")["name"]
+    sign_or_pass_on(sender, waiting.signed)
+    _show_slip(sender, coop, waiting.member, waiting.account)
+
+
+@desk_app.command(name="stop-letter")
+def stop_letter(member: int, /, *, dry_run: bool = False) -> None:
+    """Stop a lost activation letter at once; the member's phone keeps working.
+
+    Args:
+        member: Member number.
+        dry_run: Show what would happen, without signing or sending anything.
+    """
+    sender = TerminalSender(dry_run=dry_run, shows_receipts=True)
+    sender.send(barred_letters.stop_letter.instruction(enrolment.find_account(sender.account, member)))
+
+
+@desk_app.command(name="restore-letter")
+def restore_letter(member: int, /, *, dry_run: bool = False) -> None:
+    """Restore a stopped activation letter; a second officer approves.
+
+    Args:
+        member: Member number.
+        dry_run: Show what would happen, without signing or sending anything.
+    """
+    sender = TerminalSender(dry_run=dry_run, shows_receipts=True)
+    sender.send(barred_letters.restore_letter.instruction(enrolment.find_account(sender.account, member)))
+
+
+@desk_app.command
+def slips(who: str = "", /, *, currency: str = "") -> None:
+    """List the paper slips to check before you confirm a teller's cash count.
+
+    Args:
+        who: Contact or address of the teller. Default: you.
+        currency: Currency symbol. Default: the co-op's currency.
+    """
+    actor = open_actor()
+    asset = parse_typed_amount(actor.client, "1", currency or None)[1].number
+    cashier = session.home.find_address(who) if who else actor.address
+    items, words = actor.signer.call("counter_listSlips", cashier=cashier, asset=asset)["items"], actor.words
+    lines = [
+        tr(
+            "{time}  member {member}  {amount}",
+            time=words.format_time(slip["time"]),
+            member=slip["member"] or "-",
+            amount=words.format_amount(int(slip["amount"]), asset),
+        )
+        for slip in items
+    ]
+    session.terminal.show(items, "\n".join(lines) or tr("There are no slips since the last count."))
 
 
 @desk_app.command
@@ -390,32 +502,38 @@ def _prompt_letter(sender: TerminalSender, member: int | None) -> ActivationLett
     return letter
 
 
-def _serve(texts: list[list[str]], member: int | None, dry_run: bool) -> None:
+def _serve(texts: list[list[str]], member: int | None, witness: Witnesses, dry_run: bool) -> None:
     sender = TerminalSender(dry_run=dry_run)
     letter = _prompt_letter(sender, member)
     calls = [_parse_call(sender.actor.words, letter, *call) for call in texts]
-    _complete(sender, letter, teller.prepare_calls(sender.account, letter, calls))
+    _complete(sender, letter, witness, teller.prepare_calls(sender.account, letter, calls))
 
 
-def _complete(sender: TerminalSender, letter: ActivationLetter, tx: Transaction) -> None:
-    """Describe a transaction of the counter, have both parties sign it, and print the slip."""
+def _complete(sender: TerminalSender, letter: ActivationLetter, witness: Witnesses, tx: Transaction) -> None:
+    """Describe a transaction of the counter, have everybody sign it, and print the slip."""
     actor = sender.actor
     if sender.dry_run:
         return _show_unsimulated(actor, tx)
     session.terminal.note("\n".join(describe_calls(tx, actor.words)))
     coop = actor.client.call("page_getSetup")["name"]
-    sender.countersign(letter.sign(tx))
+    sign_with_witnesses(sender, letter, tx, witness)
+    _show_slip(sender, coop, letter.member, letter.account)
+
+
+def _show_slip(sender: TerminalSender, coop: str, member: int | None, account: Address) -> None:
+    actor = sender.actor
     slip = [
         tr(
             "{coop}: counter slip, {time}\nMember {member} ({account}), served by {officer}",
             coop=coop,
             time=actor.words.format_time(actor.words.now),
-            member=letter.member or "-",
-            account=session.home.format_address(letter.account),
+            member=member or "-",
+            account=session.home.format_address(account),
             officer=actor.name,
         ),
         *describe_receipt(sender.receipt, actor.words),
         sender.receipt["ref"],
+        tr("Member's signature: ____________________"),
         tr(
             "Keep this slip and check it against your statement: anyone who has seen your activation code "
             "could use it again."

@@ -16,17 +16,18 @@ from node.gateway.permissions.callers import find_viewer
 from node.gateway.permissions.common import PUBLIC
 from node.gateway.schemas import Form
 from node.gateway.service import Call
+from node.gateway.sign_in import is_letter_of
 from node.wallet.activation import (
     CLAIM_LANE,
     DESK,
     compute_check_number,
     letter_policy,
-    list_letter_keys,
     read_claim,
 )
 from protocol.chain.transaction import decode_signed
 from protocol.contracts import auth
 from protocol.contracts.activity import is_dormant
+from protocol.contracts.controls.barred_letters import find_letter_stop
 from protocol.contracts.members.records import MemberStatus, find_by_account, find_member, get_member
 from protocol.contracts.policies import compute_address
 from protocol.types import Address, PublicKey
@@ -182,9 +183,10 @@ async def list_claims(call: Call, params: OfficerParams) -> ClaimList:
 
 
 def _check_letter(view: View, account: Address, key: PublicKey) -> None:
-    policy = auth.find_policy(view, account)
-    if not (key in list_letter_keys(policy) if policy else compute_address(letter_policy(key)) == account):
+    if not is_letter_of(view, account, key):
         raise RpcFailure("claim.dead")
+    if find_letter_stop(view, account) is not None:
+        raise RpcFailure("claim.stopped")
 
 
 def _list_officers(view: View) -> list[Address]:
@@ -204,7 +206,7 @@ def _drop_finished(call: Call, view: View) -> None:
             del offers[account]
 
 
-_REFUSALS: Final = ("claim.dead", "claim.no_desk")
+_REFUSALS: Final = ("claim.dead", "claim.stopped", "claim.no_desk")
 
 METHODS: tuple[Method[Any], ...] = (
     Method(

@@ -291,8 +291,14 @@ async def list_for(call: Call, params: ListParams) -> TxPage:
 async def simulate_tx(call: Call, params: TrialParams) -> ReceiptForm:
     """Return the receipt that a transaction would have after a height; it may lack its signatures."""
     signed = _decode_any(from_hex(params.tx, "tx"), call)
+    return simulate_after(call, call.state_height_of(params.at), signed)
+
+
+def simulate_after(
+    call: Call, height: int, signed: SignedTransaction, *, is_partly_signed: bool = False
+) -> ReceiptForm:
+    """Return the receipt that a transaction would have in the block after a height."""
     rules = rules_of(call.facts.genesis)
-    height = call.state_height_of(params.at)
     record, header = call.store.epoch_at(height + 1), call.store.header(height)
     context = BlockContext(
         Height(height + 1),
@@ -303,7 +309,7 @@ async def simulate_tx(call: Call, params: TrialParams) -> ReceiptForm:
     )
     with call.state(height) as state:
         try:
-            receipt = simulate(state, rules, context, signed)
+            receipt = simulate(state, rules, context, signed, is_partly_signed=is_partly_signed)
         except Faulted as faulted:
             # Clients simulate first and then send nothing, so the daemon may never meet this fault.
             call.service.faults.write(context.height, faulted.fault)

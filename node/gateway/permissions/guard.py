@@ -69,7 +69,8 @@ def guard(method: Method[Call]) -> Method[Call]:
 
     async def guarded(call: Call, params: Any) -> Any:
         ground = find_ground(call, access, params)
-        if ground is None:
+        is_by_letter = call.caller.proof is not None and call.caller.proof.teller is not None
+        if ground is None or (is_by_letter and ground is not Ground.OPEN):
             raise RpcFailure("rpc.not_yours", method=method.name)
         if ground is not Ground.OPEN:
             assert call.caller.proof is not None, "officers and auditors have signed in"

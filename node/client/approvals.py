@@ -1,10 +1,10 @@
-"""The approvals queue: build a request, and list, approve, withdraw or reject what waits.
+"""The approvals queue: build a request, and list, approve, withdraw, decline or reject what waits.
 
 The functions here build calls and read answers. `Account.prepare` or a `Sender` submits the calls.
 """
 
 from collections.abc import Sequence
-from typing import Any, Protocol
+from typing import Any, Final, Protocol
 
 from node.client.arguments import pin_program
 from node.client.context import Context
@@ -16,11 +16,14 @@ from node.common.i18n.message import _
 from node.common.i18n.shared_messages import NOTHING_SIGNED
 from protocol import crypto
 from protocol.codec import Value
-from protocol.contracts.controls import requests
+from protocol.contracts.controls import declining, requests
+from protocol.contracts.controls.records import REASON_BYTES_MAX, Source
 from protocol.contracts.lending import decisions
 from protocol.contracts.multisig import methods as multisig
 from protocol.contracts.treasury import bookings, spending
 from protocol.types import Address
+
+_SOURCES: Final = {"request": Source.REQUEST, "payment": Source.PAYMENT, "journal": Source.JOURNAL_ENTRY}
 
 
 class Officer(Protocol):
@@ -117,11 +120,13 @@ def make_withdrawal(account: Officer, item: dict[str, Any]) -> Value:
     match item["source"]:
         case "request":
             return requests.withdraw.instruction(item["number"])
+        case "payment" | "journal" if item.get("request"):
+            return requests.withdraw.instruction(item["request"])
         case "program":
             return multisig.revoke.instruction(account.address, item["number"])
     raise Failure(
         NOTHING_SIGNED,
-        _("the approval of a payment, a journal entry or a loan cannot be withdrawn."),
+        _("an approval of this item cannot be withdrawn."),
         _("reject it instead: coop approvals reject {item}", item=item["item"]),
         "approvals.not_withdrawable",
         Exit.USAGE,
@@ -140,3 +145,19 @@ def make_rejection(account: Officer, item: dict[str, Any]) -> Value:
         case "program":
             return multisig.cancel.instruction(account.address, item["number"])
     return requests.reject.instruction(item["number"])
+
+
+def make_decline(item: dict[str, Any], reason: str) -> Value:
+    """Return the call that declines an item. The reason stays on the ledger.
+
+    Raises:
+        Failure: cli.usage.
+    """
+    if item["source"] not in _SOURCES:
+        why = _("only a request, a payment or a journal entry is declined with a reason.")
+        do = _("reject it instead: coop approvals reject {item}", item=item["item"])
+    elif len(reason.encode()) > REASON_BYTES_MAX:
+        why, do = _("the reason is longer than {most} bytes.", most=REASON_BYTES_MAX), _("correct it")
+    else:
+        return declining.decline.instruction(_SOURCES[item["source"]], item["number"], reason)
+    raise Failure(NOTHING_SIGNED, why, do, "cli.usage", Exit.USAGE)

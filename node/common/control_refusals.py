@@ -146,6 +146,10 @@ _STEPS: Final = {
     "one": _("this {duty} must be made by an officer who has no interest in it."),
     "two": _("this {duty} needs two officers who have no interest in it; approvals missing: {missing}."),
     "three": _("this {duty} needs three officers who have no interest in it; approvals missing: {missing}."),
+    "three_with_elected": _(
+        "this {duty} needs three officers who have no interest in it, one of them a director or a "
+        "supervisor; approvals missing: {missing}."
+    ),
     "board": _(
         "this {duty} needs a resolution: a majority of the directors who have no interest in it; approvals "
         "missing: {missing}."

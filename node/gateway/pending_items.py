@@ -5,6 +5,7 @@ from dataclasses import dataclass, field
 from itertools import islice
 from typing import Any, Final, NamedTuple
 
+from node.backoffice.controls.standing import Standing
 from node.backoffice.reminders.reminder import SharedReminder
 from node.common.rpc_errors import RpcFailure
 from node.wallet.activation import Claim
@@ -76,6 +77,8 @@ class PendingItems:
     loans_by_member: LoansByMember = field(default_factory=LoansByMember)
     shared: list[SharedReminder] = field(default_factory=list)
     shared_read_at: object = None
+    standings: dict[tuple[int, int], Standing] = field(default_factory=dict)
+    standings_read_at: object = None
 
     def list_applicants(self, view: View) -> list[int]:
         """List the member numbers of those who have applied, in the newest state."""

@@ -1,28 +1,36 @@
 """Everything that waits for officers' approval, in one list, and who may see each item.
 
-The list joins the requests of `controls` with the items for which `treasury`, `lending` and `multisig`
-collect approvals themselves. Each item carries its calls as a program, so that a client describes all in one
-way.
+The list joins the requests of `controls`, the payments and journal entries of `treasury`, and the items for
+which `lending` and `multisig` collect approvals themselves. Each item carries its calls as a program, so that
+a client describes all in one way.
 """
 
 from collections.abc import Iterable, Iterator
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from typing import Final
 
-from node.backoffice.reminders.officers import count_needed, list_journal_approvers, may_approve, may_decide
+from node.backoffice.controls.standing import (
+    Standing,
+    encode_call,
+    judge_request,
+    judge_spending,
+    list_free,
+    list_own_requests,
+    list_spending,
+    read_sum,
+)
+from node.backoffice.reminders.officers import may_decide
 from node.backoffice.reminders.reminder import StateAtTime
 from node.client.instructions import list_calls
-from protocol import codec
-from protocol.codec import Value
 from protocol.contracts import policies
 from protocol.contracts.acts import DutyKind
 from protocol.contracts.assets.records import AUDITOR
 from protocol.contracts.controls import records as controls
-from protocol.contracts.controls.amounts import get_tiers
-from protocol.contracts.controls.duties import DUTIES
+from protocol.contracts.controls.duties import DUTIES, get_duty
 from protocol.contracts.controls.officers import Officers
 from protocol.contracts.controls.requests import list_needs
-from protocol.contracts.controls.roles import ELECTED, SUPERVISORS
+from protocol.contracts.controls.roles import ELECTED, MANAGER, SUPERVISORS
+from protocol.contracts.controls.treasury_items import TreasuryItem, describe_item
 from protocol.contracts.lending import applications
 from protocol.contracts.lending.product_records import get_product
 from protocol.contracts.lending.records import APPROVALS, get_loan
@@ -42,6 +50,12 @@ PAYMENT: Final = "payment"
 JOURNAL: Final = "journal"
 LOAN: Final = "loan"
 PROGRAM: Final = "program"
+SOURCE_NAMES: Final[dict[int, str]] = {
+    controls.Source.REQUEST: REQUEST,
+    controls.Source.PAYMENT: PAYMENT,
+    controls.Source.JOURNAL_ENTRY: JOURNAL,
+}
+SOURCE_NUMBERS: Final = {name: number for number, name in SOURCE_NAMES.items()}
 
 
 @dataclass(frozen=True, slots=True)
@@ -78,6 +92,7 @@ class Item:
         code: the error with which the last attempt to run it ended; 0: none was made.
         objectors: the members who may reject it because it reports their death or changes their contacts.
         filed: when it began to wait; 0: the state does not say.
+        standing: of a request, a payment or a journal entry in `list_items`; otherwise empty.
     """
 
     source: str
@@ -94,6 +109,7 @@ class Item:
     code: int = 0
     objectors: tuple[Address, ...] = ()
     filed: int = 0
+    standing: Standing = field(default_factory=Standing)
 
     @property
     def name(self) -> str:
@@ -113,18 +129,18 @@ def list_items(at: StateAtTime, applications_: Iterable[int]) -> list[Item]:
         applications_: the numbers of the loans that are applied for.
     """
     return [
-        *list_requests(at),
-        *_list_payments(at),
-        *_list_journal_entries(at),
+        *[_apply(read_request(at.view, *one), judge_request(at, *one)) for one in list_own_requests(at)],
+        *[_read_spending(at, one) for one in list_spending(at.view)],
         *[read_application(at, number) for number in applications_],
         *_list_programs(at),
     ]
 
 
 def is_overseer(officers: Officers, account: Address) -> bool:
-    """Return whether an account sees the whole queue: a director, supervisor, auditor or founder."""
+    """Return whether an account sees the whole queue: an elected officer, auditor or signing manager."""
     is_founder = account in officers.founders or officers.is_founding(account)
-    return is_founder or account in officers.list_holders(*ELECTED, AUDITOR)
+    managers = (MANAGER,) if officers.rules.imprest_limits else ()
+    return is_founder or account in officers.list_holders(*ELECTED, AUDITOR, *managers)
 
 
 def is_involved(item: Item, account: Address) -> bool:
@@ -155,11 +171,21 @@ def select_items(view: View, items: Iterable[Item], reader: Address) -> list[Ite
             selected.append(item)
         elif own and item.source == REQUEST:
             is_all_own = len(own) == len(list_calls(item.program))
-            stakes = tuple([replace(stake, parties=(reader,)) for stake in own])
+            stakes = tuple([_narrow(officers, stake, reader) for stake in own])
+            standing = replace(item.standing, against=())
             objectors = (reader,) if reader in item.objectors else ()
             program = item.program if is_all_own else b""
-            selected.append(replace(item, program=program, stakes=stakes, objectors=objectors))
+            selected.append(
+                replace(item, program=program, stakes=stakes, objectors=objectors, standing=standing)
+            )
     return selected
+
+
+def _narrow(officers: Officers, stake: Stake, subject: Address) -> Stake:
+    """Leave out the other parties, and a sum that is the whole co-op's."""
+    if get_duty(officers.rules, stake.duty).is_imprest:
+        stake = replace(stake, used=0, since=0)
+    return replace(stake, parties=(subject,))
 
 
 def list_requests(at: StateAtTime) -> Iterator[Item]:
@@ -180,7 +206,7 @@ def read_request(view: View, number: int, row: controls.Request) -> Item:
         row.approvals,
         tuple(dict.fromkeys([one for need in needs for one in need.eligible])),
         max([need.missing for need in needs], default=0),
-        tuple([Stake(n.duty, n.parties, n.asset, n.amount, n.used, n.since, n.voucher_paid) for n in needs]),
+        _list_stakes(needs),
         max([need.wait_days for need in needs], default=0),
         row.ready_at,
         row.expires,
@@ -190,14 +216,24 @@ def read_request(view: View, number: int, row: controls.Request) -> Item:
     )
 
 
-def encode_call(call: Value) -> bytes:
-    """Return one call as a program."""
-    return codec.encode(((), (call,)))
+def _list_stakes(needs: Iterable[controls.Need]) -> tuple[Stake, ...]:
+    return tuple(
+        [Stake(n.duty, n.parties, n.asset, n.amount, n.used, n.since, n.voucher_paid) for n in needs]
+    )
 
 
-def list_free(view: View, officers: Iterable[Address], approvals: tuple[Address, ...]) -> tuple[Address, ...]:
-    """List those officers who have not approved yet and are not suspended from duty."""
-    return tuple(sorted(one for one in officers if one not in approvals and not is_stopped(view, one)))
+def _apply(item: Item, standing: Standing) -> Item:
+    """Bring an item up to date. A request keeps its recorded parties and amounts, which clients prove."""
+    stakes = _list_stakes(standing.needs)
+    now, recorded = ([(one.parties, one.asset, one.amount) for one in both] for both in (stakes, item.stakes))
+    return replace(
+        item,
+        eligible=standing.eligible,
+        missing=standing.missing,
+        stakes=stakes if now == recorded else item.stakes,
+        wait_days=standing.wait_days,
+        standing=standing,
+    )
 
 
 def _add_history(at: StateAtTime, stake: Stake, voucher: bytes) -> Stake:
@@ -209,50 +245,53 @@ def _add_history(at: StateAtTime, stake: Stake, voucher: bytes) -> Stake:
     return stake if paid is None else replace(stake, voucher_paid=paid.paid)
 
 
-def _make_spending(
-    at: StateAtTime, item: Item, row: treasury.Payment | bookings.Booking, stake: Stake | None, voucher: bytes
-) -> Item:
-    """Complete a payment or a journal entry. One that is approved has been added to its sums already."""
-    if row.state == treasury.PaymentState.APPROVED:
-        return replace(item, eligible=(), missing=0, ready_at=row.due, stakes=(stake,) if stake else ())
-    return replace(item, stakes=(_add_history(at, stake, voucher),) if stake else ())
+def encode_spending(row: treasury.Payment | bookings.Booking) -> bytes:
+    """Return the call that has asked for a payment or a journal entry, as a program."""
+    if isinstance(row, treasury.Payment):
+        return encode_call(spending.request.instruction(row.line, row.payee, row.amount, row.document))
+    return encode_call(bookings.book.instruction(row.entry))
 
 
-def _list_payments(at: StateAtTime) -> Iterator[Item]:
-    view, table = at.view, treasury.PAYMENTS
-    for number in sorted(number for __, number in table.scan_index(view, treasury.OPEN_PAYMENTS)):
-        row = table.get(view, table.key(number))
-        assert row is not None, "the index names it"
-        asset = treasury.get_fund(view, treasury.get_line(view, row.line).fund).asset
-        call = spending.request.instruction(row.line, row.payee, row.amount, row.document)
-        eligible = list_free(view, [one for one in at.officers if may_approve(view, one, row)], row.approvals)
-        missing = count_needed(view, row) - len(row.approvals)
-        item = Item(
-            PAYMENT, number, row.requester, encode_call(call), row.approvals, eligible, max(1, missing)
+def _read_spending(at: StateAtTime, which: TreasuryItem) -> Item:
+    row, standing = which.read(at.view), judge_spending(at, which)
+    approvals = tuple([one for one in standing.signed if one != row.requester])
+    item = Item(
+        SOURCE_NAMES[which.source], which.number, row.requester, encode_spending(row), approvals, (), 0
+    )
+    return _apply(replace(item, stakes=_describe_spending(at, row), ready_at=row.due), standing)
+
+
+def _describe_spending(at: StateAtTime, row: treasury.Payment | bookings.Booking) -> tuple[Stake, ...]:
+    """Say what an item puts at risk where the gate has not. One that is approved is in its sums already."""
+    amount, asset = read_sum(at.view, row)
+    if at.signers.rules.one_queue:
+        act = describe_item(at.view, at.signers, row)
+        return (Stake(act.duty, act.parties, asset, amount),)
+    if isinstance(row, treasury.Payment):
+        stake, voucher = Stake(DutyKind.PAYMENT, (row.payee, row.requester), asset, amount), row.document
+    elif payee := row.entry.credit.holder:
+        stake, voucher = (
+            Stake(DutyKind.JOURNAL_ENTRY, (payee, row.requester), asset, amount),
+            row.entry.document,
         )
-        stake = Stake(DutyKind.PAYMENT, (row.payee, row.requester), asset, row.amount)
-        yield _make_spending(at, item, row, stake, row.document)
+    else:
+        return ()
+    return (stake if row.state == treasury.PaymentState.APPROVED else _add_history(at, stake, voucher),)
 
 
-def _list_journal_entries(at: StateAtTime) -> Iterator[Item]:
-    view, table = at.view, bookings.BOOKINGS
-    for (number,) in table.scan_index(view, bookings.OPEN_BOOKINGS):
-        row = table.get(view, table.key(number))
-        assert row is not None, "the index names it"
-        entry, payee, tiers = row.entry, row.entry.credit.holder, get_tiers(view, row.entry.asset)
-        treasurers = list_journal_approvers(at, row)
-        missing = spending.count_approvals_needed(entry.amount, tiers.first, tiers.second) - len(
-            row.approvals
-        )
-        program, eligible = (
-            encode_call(bookings.book.instruction(entry)),
-            list_free(view, treasurers, row.approvals),
-        )
-        item = Item(JOURNAL, number, row.requester, program, row.approvals, eligible, max(1, missing))
-        stake = None
-        if payee is not None:
-            stake = Stake(DutyKind.JOURNAL_ENTRY, (payee, row.requester), entry.asset, entry.amount)
-        yield _make_spending(at, item, row, stake, entry.document)
+def find_named(view: View, items: Iterable[Item], name: str) -> Item | None:
+    """Return the item of a name. The request of a payment or a journal entry answers to its number too."""
+    for item in items:
+        number = item.standing.request
+        if item.name == name:
+            return item
+        if (
+            number
+            and str(number) == name
+            and (row := controls.REQUESTS.get(view, controls.REQUESTS.key(number)))
+        ):
+            return _apply(read_request(view, number, row), item.standing)
+    return None
 
 
 def read_application(at: StateAtTime, number: int) -> Item:

@@ -4,6 +4,7 @@ The state forgets a request once it has run, and keeps no time of a signature. S
 transactions of the officers, and from the jobs that run items after their waiting periods.
 """
 
+from collections import deque
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
 from typing import Final, NamedTuple
@@ -14,10 +15,11 @@ from node.backoffice.controls.queue import (
     PAYMENT,
     PROGRAM,
     REQUEST,
+    SOURCE_NAMES,
     Stake,
-    encode_call,
     name_item,
 )
+from node.backoffice.controls.standing import encode_call
 from node.backoffice.controls.worklist import APPROVING_CALLS, COUNT, RECOVERY
 from node.client.instructions import NamedCall, list_calls, name_call
 from node.store.records import TxPlace
@@ -30,6 +32,7 @@ from protocol.contracts.acts import DutyKind, Step
 from protocol.contracts.assets.cash import CashWaits
 from protocol.contracts.assets.deposits import ReceiptIssued
 from protocol.contracts.controls import events as controls
+from protocol.contracts.controls.treasury_items import read_approval
 from protocol.contracts.directory.entries import FileChanged
 from protocol.contracts.lending import events as lending
 from protocol.contracts.lending.records import LoanStatus
@@ -74,6 +77,14 @@ class Decision(NamedTuple):
     time: int
 
 
+class Decline(NamedTuple):
+    """An officer's refusal of an item, or their vote against a resolution."""
+
+    item: str
+    event: controls.Declined
+    time: int
+
+
 @dataclass(slots=True)
 class Record:
     """What a trail knows of an item. It lacks the maker and the program if it has not seen the filing.
@@ -83,6 +94,9 @@ class Record:
         documents: the digests of the notes and attachments that were put on file in that transaction.
         purpose: what its voucher says that it is for, once that has been read.
         stakes: of a pending deposit, whose call names neither its member nor its amount.
+        against: the reason of each officer who has declined it.
+        serves: of a request that only collects the signatures of a payment or a journal entry, the name of
+            that item; empty if its transaction leaves open which one.
     """
 
     source: str
@@ -97,10 +111,12 @@ class Record:
     documents: tuple[bytes, ...] = ()
     purpose: str | None = None
     stakes: tuple[Stake, ...] = ()
+    against: dict[Address, str] = field(default_factory=dict)
+    serves: str | None = None
 
     def involves(self, account: Address) -> bool:
         """Return whether an account has filed, signed or decided it."""
-        return account in (self.maker, *self.signed, self.decision and self.decision.by)
+        return account in (self.maker, *self.signed, *self.against, self.decision and self.decision.by)
 
 
 @dataclass(slots=True)
@@ -110,6 +126,8 @@ class Trail:
     records: dict[str, Record] = field(default_factory=dict)
     place: tuple[int, int] = (0, 0)
     recoveries: dict[bytes, int] = field(default_factory=dict)
+    declines: deque[Decline] = field(default_factory=lambda: deque(maxlen=TRAIL_ITEMS_MAX))
+    height: int = 0
 
     def catch_up(
         self, store: Store, chain: Hash32, height: int, officers: Iterable[Address]
@@ -127,6 +145,7 @@ class Trail:
                 self.place = at
                 self._read(store, chain, place)
                 yield
+        self.height = max(self.height, height)
 
     def _list_new(self, store: Store, account: Address, height: int) -> Iterator[TxPlace]:
         before = (height + 1, 0)
@@ -146,11 +165,13 @@ class Trail:
         tx = None if signed is None else decode_signed(signed[2], chain).tx
         by = None if tx is None else self._note_calls(tx, receipt, time)
         self._note_waiting(receipt, time)
+        self._note_votes(receipt, time)
         for source, number, outcome in _list_outcomes(receipt):
             self._open(source, number).decision = Decision(outcome, by, time)
         steps = [one.step for one in controls.Countersigned.find_all(receipt.events)]
         for one in controls.Executed.find_all(receipt.events):
-            self._open(REQUEST, one.request).is_resolution |= Step.BOARD in steps
+            for record in (self._open(REQUEST, one.request), self._open_served(one.request)):
+                record.is_resolution |= Step.BOARD in steps
             self._note_carried(self._open(REQUEST, one.request))
         for ended in recovery.Finished.find_all(receipt.events):
             if (job := self.recoveries.pop(ended.account, 0)) and not ended.recovered:
@@ -158,7 +179,7 @@ class Trail:
 
     def _note_calls(self, tx: Transaction, receipt: Receipt, time: int) -> Address | None:
         """Note the filings and signatures of a transaction; returns who made its last call."""
-        actor = None
+        actor, touched = None, list[str]()
         for instruction, result in zip(list_calls(tx.program), receipt.results, strict=True):
             match instruction, name_call(instruction):
                 case (_, _, int(at), _), NamedCall() as call if 0 <= at < len(tx.actors):
@@ -168,7 +189,41 @@ class Trail:
                         record.memo = tx.memo
                         record.documents = tuple([one.commitment for one in changes if one.commitment])
                     self._note_signature(call, actor, time)
+                    touched += _name_spending(call, result)
+        if touched:
+            self._note_serving(receipt, list(dict.fromkeys(touched)))
         return actor
+
+    def _note_serving(self, receipt: Receipt, items: list[str]) -> None:
+        """Note the requests that calls of `treasury` have filed for their items, in the same order."""
+        filed = [self._open(REQUEST, one.request) for one in controls.Requested.find_all(receipt.events)]
+        unnamed = [record for record in filed if not record.program]
+        for at, record in enumerate(unnamed):
+            record.serves = items[at] if len(items) == len(unnamed) else ""
+
+    def _note_votes(self, receipt: Receipt, time: int) -> None:
+        """Note who has signed or declined a request, under the name of the item that it serves."""
+        for filed in controls.Requested.find_all(receipt.events):
+            self._open_served(filed.request).signed.setdefault(filed.maker, time)
+        for one in controls.Approved.find_all(receipt.events):
+            record = self._open_served(one.request)
+            if one.approves:
+                record.signed[one.signer] = time
+                record.against.pop(one.signer, None)
+            else:
+                record.signed.pop(one.signer, None)
+        for event in controls.Declined.find_all(receipt.events):
+            source = SOURCE_NAMES[event.source]
+            record = (
+                self._open_served(event.number) if source == REQUEST else self._open(source, event.number)
+            )
+            record.against[event.by] = event.reason
+            record.is_resolution |= not event.has_ended
+            self.declines.append(Decline(name_item(record.source, record.number), event, time))
+
+    def _open_served(self, request: int) -> Record:
+        record = self._open(REQUEST, request)
+        return self.records.get(record.serves or "", record)
 
     def _note_filing(
         self, instruction: Value, call: NamedCall, result: Value, by: Address, time: int
@@ -180,6 +235,9 @@ class Trail:
         record.maker, record.filed = by, time
         record.is_resolution = call.arguments.get("as_founding_board") is True
         record.program = program if isinstance(program, bytes) else encode_call(instruction)
+        if record.source == REQUEST and not record.is_resolution and (item := read_approval(record.program)):
+            record.serves = name_item(SOURCE_NAMES[item.source], item.number)
+            self._open(SOURCE_NAMES[item.source], item.number)
         if record.source in (REQUEST, PROGRAM):
             record.signed[by] = time
         return record
@@ -230,6 +288,13 @@ class Trail:
         if len(self.records) > TRAIL_ITEMS_MAX:
             del self.records[next(iter(self.records))]
         return record
+
+
+def _name_spending(call: NamedCall, result: Value) -> list[str]:
+    """Name the payment or journal entry that a call asks for or approves, if any."""
+    source, argument = APPROVING_CALLS.get(call.name) or (_FILING_CALLS.get(call.name, ""), "")
+    number = call.arguments.get(argument, result)
+    return [name_item(source, number)] if source in (PAYMENT, JOURNAL) and isinstance(number, int) else []
 
 
 def _list_outcomes(receipt: Receipt) -> Iterator[tuple[str, int, str]]:

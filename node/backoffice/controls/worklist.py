@@ -12,23 +12,23 @@ from node.backoffice.controls.queue import (
     REQUEST,
     Item,
     Stake,
-    encode_call,
     is_involved,
-    list_free,
     list_items,
     name_item,
 )
+from node.backoffice.controls.standing import encode_call, list_free
 from node.backoffice.reminders.reminder import StateAtTime
 from node.client.instructions import list_calls, name_call
 from protocol.codec import Value
 from protocol.contracts import policies, recovery
 from protocol.contracts.acts import DutyKind, Step, is_gated
 from protocol.contracts.assets import deposits, receipts
+from protocol.contracts.controls.declining import may_decline
 from protocol.contracts.controls.errors import ControlsError
 from protocol.contracts.controls.officers import Officers
 from protocol.contracts.controls.records import REQUESTS
 from protocol.contracts.controls.requests import could_count, list_needs
-from protocol.contracts.controls.roles import SUPERVISORS
+from protocol.contracts.controls.roles import SECOND_OFFICERS, SUPERVISORS
 from protocol.contracts.lending.rules import LendingRules
 from protocol.contracts.members.records import BOARD
 from protocol.contracts.multisig import records as multisig
@@ -47,6 +47,7 @@ RECOVERY: Final = "recovery"
 
 APPROVE: Final = "approve"
 REJECT: Final = "reject"
+DECLINE: Final = "decline"
 WITHDRAW: Final = "withdraw"
 RETRY: Final = "retry"
 ESCALATE: Final = "escalate"
@@ -71,20 +72,22 @@ class Task:
     """An item as one officer sees it.
 
     Args:
-        signed: whose signatures count. Those of requests, counts and recoveries begin with the maker's.
+        signed: whose signatures count.
         actions: what the officer may do with it now.
         carried_by: the request in which its last approval waits for further officers; 0: none.
+        has_declined: the officer has voted against it, and may still change their mind.
     """
 
     item: Item
     signed: tuple[Address, ...]
     actions: tuple[str, ...]
     carried_by: int = 0
+    has_declined: bool = False
 
     @property
     def is_mine(self) -> bool:
         """Return whether it waits for this officer."""
-        return APPROVE in self.actions or RETRY in self.actions
+        return (APPROVE in self.actions and not self.has_declined) or RETRY in self.actions
 
 
 def list_tasks(at: StateAtTime, applications: Iterable[int], reader: Address, sees_all: bool) -> list[Task]:
@@ -108,9 +111,15 @@ def list_tasks(at: StateAtTime, applications: Iterable[int], reader: Address, se
         if is_involved(item, reader) or is_watched or (sees_all and not is_private):
             carried_by = carriers.get(item.name, 0)
             actions = tuple(_list_actions(at, officers, item, reader, is_carried=bool(carried_by)))
-            signed = (item.maker,) if item.source in (REQUEST, COUNT, RECOVERY) else ()
-            tasks.append(Task(item, (*signed, *item.approvals), actions, carried_by))
+            has_declined = reader in dict(item.standing.against)
+            tasks.append(Task(item, _list_signed(item), actions, carried_by, has_declined))
     return sorted(tasks, key=lambda one: (not one.item.expires, one.item.expires, one.item.filed))
+
+
+def _list_signed(item: Item) -> tuple[Address, ...]:
+    if item.source in (REQUEST, PAYMENT, JOURNAL):
+        return item.standing.signed
+    return (item.maker, *item.approvals) if item.source in (COUNT, RECOVERY) else item.approvals
 
 
 def list_approved(program: bytes) -> list[str]:
@@ -137,11 +146,11 @@ def is_board_program(view: View, number: int) -> bool:
 
 def is_resolution(view: View, item: Item) -> bool:
     """Return whether the board decides an item, or the founders in its place."""
-    if item.source != REQUEST:
-        return item.source == PROGRAM and is_board_program(view, item.number)
-    request = REQUESTS.get(view, REQUESTS.key(item.number))
+    if item.source == PROGRAM:
+        return is_board_program(view, item.number)
+    request = REQUESTS.get(view, REQUESTS.key(item.standing.request))
     is_for_founders = request is not None and request.account != request.maker
-    return is_for_founders or any(need.step == Step.BOARD for need in list_needs(view, item.number))
+    return is_for_founders or any(need.step == Step.BOARD for need in item.standing.needs)
 
 
 def make_count(at: StateAtTime, hold: int) -> Value:
@@ -193,7 +202,7 @@ def _bring_up_to_date(at: StateAtTime, officers: Officers, item: Item) -> Item:
     if item.source == PROGRAM:
         eligible = () if item.ready_at else item.eligible
         return replace(item, eligible=eligible, missing=_count_missing_signers(at, item))
-    if item.source != REQUEST:
+    if item.source != REQUEST or officers.rules.imprest_limits:
         return item
     helpers = {
         one
@@ -225,21 +234,37 @@ def _list_actions(
         yield APPROVE
     if _may_reject(at.view, officers, item, reader):
         yield REJECT
-    if item.source in (REQUEST, PROGRAM) and reader in item.approvals and reader != item.maker:
+    request = REQUESTS.get(at.view, REQUESTS.key(item.standing.request))
+    if officers.rules.declining and _may_decline(at.view, officers, item, reader):
+        yield DECLINE
+    revocable = request.approvals if request else item.approvals if item.source == PROGRAM else ()
+    if reader in revocable and reader != item.maker:
         yield WITHDRAW
-    has_failed = item.source == REQUEST and item.code not in _HELD_BACK
+    has_failed = (item.source == REQUEST and item.code not in _HELD_BACK) or item.standing.needs_retry
     is_ready = item.source == PROGRAM and 0 < item.ready_at <= at.now
-    if (has_failed or is_ready) and reader in (item.maker, *item.approvals):
+    if (has_failed or is_ready) and reader in (*_list_signed(item), request.maker if request else None):
         yield RETRY
     if item.source == COUNT and reader == item.maker and is_gated(at.registry) and not is_carried:
         yield ESCALATE
 
 
+def _may_decline(view: View, officers: Officers, item: Item, reader: Address) -> bool:
+    number = item.standing.request
+    if reader == item.maker or reader in dict(item.standing.against):
+        return False
+    if request := REQUESTS.get(view, REQUESTS.key(number)):
+        return may_decline(officers, request, list_needs(view, number), reader)
+    if item.source not in (PAYMENT, JOURNAL) or any(reader in stake.parties for stake in item.stakes):
+        return False
+    return reader in (*item.eligible, *officers.list_checkers((*SECOND_OFFICERS, SUPERVISORS)))
+
+
 def _may_reject(view: View, officers: Officers, item: Item, reader: Address) -> bool:
-    if item.source == REQUEST:
+    if item.source == REQUEST or (item.source in (PAYMENT, JOURNAL) and officers.rules.one_queue):
+        request = REQUESTS.get(view, REQUESTS.key(item.standing.request))
         is_party = any(reader in stake.parties for stake in item.stakes)
         may_veto = reader in officers.list_holders(SUPERVISORS) and not is_party
-        return may_veto or reader in (item.maker, *item.objectors)
+        return may_veto or reader in (item.maker, *item.objectors, request.maker if request else None)
     if item.source in (PAYMENT, JOURNAL):
         return reader in (item.maker, *officers.list_holders(TREASURER, BOARD))
     if item.source == LOAN:

@@ -4,12 +4,13 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import islice
 from typing import Final
 
+from node.backoffice.controls.standing import judge_spending, list_spending, read_sum
 from node.backoffice.jobs.failed_proposals import list_failed_proposals
 from node.backoffice.jobs.stalled import NAMED_MAX, list_stalled, say_rest
 from node.backoffice.reminders.account import Owner
 from node.backoffice.reminders.cash import list_pending_cash
 from node.backoffice.reminders.reminder import OPERATORS, Reminder, SharedReminder, StateAtTime
-from node.backoffice.reminders.requests import list_recoveries, list_requests
+from node.backoffice.reminders.requests import NEEDS_RETRY, list_recoveries, list_requests
 from node.backoffice.reminders.votes import list_votes
 from node.backoffice.risk.descriptions import describe_alarm
 from node.backoffice.risk.limits import Watch
@@ -29,9 +30,7 @@ from protocol.contracts.multisig.signers import find_rule, get_policy
 from protocol.contracts.restrictions import is_stopped
 from protocol.contracts.shares.transfers import TRANSFERS
 from protocol.contracts.surplus import records as surplus
-from protocol.contracts.treasury import bookings
 from protocol.contracts.treasury import records as treasury
-from protocol.contracts.treasury.spending import count_approvals_needed
 from protocol.money import SECONDS_PER_DAY
 from protocol.types import Address
 from protocol.vm.view import View
@@ -92,27 +91,6 @@ def select_shared(view: View, shared: Iterable[SharedReminder], owner: Owner) ->
     ]
 
 
-def count_needed(view: View, payment: treasury.Payment) -> int:
-    """Return how many must approve a payment of the treasury."""
-    asset = treasury.get_fund(view, treasury.get_line(view, payment.line).fund).asset
-    tiers = treasury.TIERS.get(view, treasury.TIERS.key(asset))
-    return count_approvals_needed(payment.amount, *((tiers.first, tiers.second) if tiers else (0, 0)))
-
-
-def may_approve(view: View, officer: Address, payment: treasury.Payment) -> bool:
-    """Return whether an officer is one of those who approve a payment."""
-    roles, line = auth.list_roles(view, officer), treasury.get_line(view, payment.line)
-    approves = treasury.TREASURER in roles or (line.owner in roles and count_needed(view, payment) == 1)
-    return approves and officer not in (payment.requester, payment.payee)
-
-
-def list_journal_approvers(at: StateAtTime, booking: bookings.Booking) -> frozenset[Address]:
-    """List the treasurers who approve a journal entry; none if it takes a vote of the members."""
-    if booking.entry.debit.class_ in bookings.EQUITY:
-        return frozenset()
-    return at.list_holders(treasury.TREASURER) - {booking.requester, booking.entry.credit.holder}
-
-
 def may_decide(view: View, officer: Address, loan: Loan) -> bool:
     """Return whether an officer is one of those who decide on an application."""
     product, borrower = get_product(view, loan.product), get_member(view, loan.member)
@@ -139,38 +117,33 @@ def _make_work(
     return SharedReminder(matter, frozenset(officers))
 
 
-def _list_payments(at: StateAtTime) -> Iterator[SharedReminder]:
-    view, table = at.view, treasury.PAYMENTS
-    for __, number in table.scan_index(view, treasury.OPEN_PAYMENTS, treasury.PaymentState.REQUESTED):
-        payment = table.get(view, table.key(number))
-        assert payment is not None, "the index names it"
-        asset = treasury.get_fund(view, treasury.get_line(view, payment.line).fund).asset
-        text = _(
-            "Payment {n} of {sum} is awaiting your approval",
-            n=number,
-            sum=at.format_amount(payment.amount, asset),
-        )
-        officers = [
-            one for one in at.officers if one not in payment.approvals and may_approve(view, one, payment)
-        ]
-        yield _make_work(at, "payment", number, text, f"coop treasury approve {number}", officers, "payment")
-
-
-def _list_journal_entries(at: StateAtTime) -> Iterator[SharedReminder]:
-    table = bookings.BOOKINGS
-    for (number,) in table.scan_index(at.view, bookings.OPEN_BOOKINGS):
-        booking = table.get(at.view, table.key(number))
-        assert booking is not None, "the index names it"
-        if booking.state == treasury.PaymentState.REQUESTED:
+def _list_spending(at: StateAtTime) -> Iterator[SharedReminder]:
+    """List payments and journal entries for their approvers, and for the supervisors while they can veto."""
+    for item in list_spending(at.view):
+        row, standing, number = item.read(at.view), judge_spending(at, item), item.number
+        amount = at.format_amount(*read_sum(at.view, row))
+        if isinstance(row, treasury.Payment):
+            kind, command = "payment", f"coop treasury approve {number}"
+            text = _("Payment {n} of {sum} is awaiting your approval", n=number, sum=amount)
+        else:
+            kind, command = "journal", f"coop approvals show journal-{number}"
+            text = _("Journal entry {n} of {sum} is awaiting your approval", n=number, sum=amount)
+        name, told = f"{kind}-{number}", standing.undecided
+        if standing.needs_retry:
+            text, command, told = (
+                NEEDS_RETRY(n=name),
+                f"coop approvals retry {name}",
+                frozenset(standing.signed),
+            )
+        elif row.due and at.signers.rules.one_queue:
             text = _(
-                "Journal entry {n} of {sum} is awaiting your approval",
-                n=number,
-                sum=at.format_amount(booking.entry.amount, booking.entry.asset),
+                "{item} of {sum} is approved; you can veto it until {time}",
+                item=name,
+                sum=amount,
+                time=at.format_time(row.due),
             )
-            officers = list_journal_approvers(at, booking) - set(booking.approvals)
-            yield _make_work(
-                at, "journal", number, text, f"coop approvals show journal-{number}", officers, "journal"
-            )
+            command, told = f"coop approvals show {name}", at.list_holders(SUPERVISORS)
+        yield _make_work(at, kind, number, text, command, told, kind)
 
 
 def _list_unverified(at: StateAtTime, applicants: Sequence[int]) -> Iterator[SharedReminder]:
@@ -332,8 +305,7 @@ _SOURCES: Final = (
     list_requests,
     list_recoveries,
     list_pending_cash,
-    _list_payments,
-    _list_journal_entries,
+    _list_spending,
     _list_transfers,
     _list_pending,
     _list_findings,

@@ -3,14 +3,16 @@
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from functools import cached_property
-from typing import Final, NamedTuple
+from typing import Any, Final, NamedTuple
 
 from node.common.i18n.dates import say_day, say_time
 from node.common.i18n.message import Message
 from protocol.contracts import auth, policies
+from protocol.contracts.controls.officers import Officers
 from protocol.contracts.restrictions import find_account_of_key, is_stopped
 from protocol.money import compute_day, compute_midnight
 from protocol.types import Address
+from protocol.vm.context import Environment
 from protocol.vm.contract import Registry, compute_contract_address
 from protocol.vm.view import View
 
@@ -62,6 +64,8 @@ class StateAtTime:
 
     Args:
         format_amount: writes minor units of an asset.
+        make_block: returns the environment of the next block, for test runs.
+        standings: what test runs have found in this state, so that its readers share them.
     """
 
     view: View
@@ -70,6 +74,13 @@ class StateAtTime:
     utc_offset_seconds: int
     format_amount: Callable[[int, int], str]
     format_address: Callable[[Address], str]
+    make_block: Callable[["StateAtTime"], Environment] | None = None
+    standings: dict[tuple[int, int], Any] = field(default_factory=dict)
+
+    @cached_property
+    def signers(self) -> Officers:
+        """Return who counts as an officer for internal control."""
+        return Officers(self.view)
 
     @property
     def today(self) -> int:

@@ -2,7 +2,9 @@
 
 from collections.abc import Iterator
 from dataclasses import replace
+from typing import Final
 
+from node.backoffice.controls.standing import judge_request, list_own_requests
 from node.backoffice.reminders.reminder import Reminder, SharedReminder, StateAtTime
 from node.common.i18n.duties import say_duty
 from node.common.i18n.message import Message, _
@@ -11,22 +13,21 @@ from protocol.contracts import auth, recovery
 from protocol.contracts.acts import DutyKind
 from protocol.contracts.controls.errors import ControlsError
 from protocol.contracts.controls.officers import Officers
-from protocol.contracts.controls.records import REQUESTS, Need, Request
+from protocol.contracts.controls.records import Need, Request
 from protocol.contracts.controls.requests import list_needs
 from protocol.contracts.controls.roles import SUPERVISORS
 from protocol.contracts.members.records import find_by_account
-from protocol.contracts.restrictions import is_stopped
 from protocol.types import Address
+
+NEEDS_RETRY: Final = _("Request {n} needs no more signatures; try it again")
 
 
 def list_requests(at: StateAtTime) -> Iterator[SharedReminder]:
     """List each open request for its subjects, the supervisors, its approvers and its maker."""
-    for key, row in REQUESTS.scan(at.view):
-        if at.now < row.expires:
-            (number,) = REQUESTS.parts(key)
-            needs = list_needs(at.view, number)
-            yield from _warn_subjects(number, row, needs)
-            yield from _tell_officers(at, number, row, needs)
+    for number, row in list_own_requests(at):
+        needs = list_needs(at.view, number)
+        yield from _warn_subjects(number, row, needs)
+        yield from _tell_officers(at, number, row, needs)
 
 
 def _make(kind: str, number: int, row: Request, text: Message, *, is_urgent: bool) -> Reminder:
@@ -81,9 +82,12 @@ def _tell_officers(at: StateAtTime, number: int, row: Request, needs: list[Need]
     veto = _make("veto", number, row, text, is_urgent=about is not None)
     yield SharedReminder(replace(veto, facts=facts), supervisors)
     command = f"coop approvals show {number}"
-    if row.code == ControlsError.SIGNATURES:
+    standing = judge_request(at, number, row)
+    if standing.needs_retry:
+        text, officers = NEEDS_RETRY(n=number), frozenset({row.maker})
+    elif row.code == ControlsError.SIGNATURES:
         text = _("Request {n} is awaiting your approval", n=number)
-        officers = frozenset(one for need in needs for one in need.eligible if not is_stopped(at.view, one))
+        officers = standing.undecided
     elif row.code != ControlsError.WAIT:
         text = _("Your request {n} could not be carried out", n=number)
         officers = frozenset({row.maker})

@@ -123,8 +123,27 @@ def describe_receipt(receipt: dict[str, Any], words: CallParser) -> list[str]:
             hold=hold,
         )
         return [*lines, session.terminal.translate(pending)]
+    for item in _list_filed_items(events):
+        lines.append(tr("Approvers run: coop approvals approve {n}", n=item))
     done = _("Done in block {height:,}; the receipt is verified and saved.", height=receipt["height"])
     return [*lines, session.terminal.translate(done)]
+
+
+def _list_filed_items(events: list[dict[str, Any]]) -> list[str]:
+    """Name the new payments and journal entries whose requests these events leave pending."""
+    items, newest = [], ""
+    for event in events:
+        match event["contract"], event["event"]:
+            case "treasury", "requested":
+                newest = f"payment-{event['fields']['payment']}"
+            case "treasury", "bookingTurned":
+                newest = f"journal-{event['fields']['booking']}"
+            case "controls", "pending" if newest:
+                items.append(newest)
+                newest = ""
+            case "controls", "executed":
+                newest = ""
+    return items
 
 
 def _find_pending_deposit(events: list[dict[str, Any]]) -> int:

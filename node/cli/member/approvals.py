@@ -12,7 +12,7 @@ from node.cli.member.actions import act, show_receipt
 from node.cli.member.actor import Actor, open_actor
 from node.cli.member.member_session import session, tr
 from node.client import Account, approvals
-from node.client.describe.approvals import describe_needs, describe_stuck
+from node.client.describe.approvals import describe_standing, describe_stuck
 from node.client.describe.officer_names import OfficerNames
 from node.client.filing import HELD_BACK
 from node.client.instructions import list_calls
@@ -22,6 +22,7 @@ from node.common.failure import Exit, Failure, slug_of
 from node.common.i18n.duties import say_duty
 from node.common.i18n.message import _, join_messages
 from node.common.i18n.shared_messages import NOTHING_SIGNED
+from node.common.journal.memo_text import format_line
 from node.common.parsing import normalise
 from protocol.codec import Value
 from protocol.contracts.controls import requests
@@ -106,16 +107,34 @@ def reject(item: str, /, *, dry_run: bool = False) -> None:
 
 
 @approvals_app.command
-def retry(request: int, /, *, dry_run: bool = False) -> None:
+def decline(item: str, reason: str, /, *, dry_run: bool = False) -> None:
+    """Decline an item that you could approve. That ends it; in a board resolution it is one vote against.
+
+    Args:
+        item: Its name in the list, such as 12 or payment-3.
+        reason: What its maker is told. It stays on the ledger permanently, so leave out personal details.
+        dry_run: Show what would happen, without signing or sending anything.
+    """
+    text = format_line(reason).strip()
+    said = tr("You decline it. Your reason stays on the ledger permanently: {reason}", reason=text)
+    _decide(item, lambda __, found: approvals.make_decline(found, text), said, dry_run)
+
+
+@approvals_app.command
+def retry(request: str, /, *, dry_run: bool = False) -> None:
     """Attempt an approved request again, after the cause of its failure has been removed.
 
     Args:
-        request: Its number.
+        request: Its name in the list, such as 12 or payment-3.
         dry_run: Show what would happen, without signing or sending anything.
     """
     actor = open_actor()
-    number = _fetch(actor, str(request))["number"]
-    show_receipt(act(actor, (requests.execute.instruction(number),), dry_run=dry_run), actor.words)
+    item = _fetch(actor, request)
+    number = item["number"] if item["source"] == "request" else item.get("request", 0)
+    if item.get("needsRetry") and not number:  # It has no request, and approving it again files one.
+        _decide(request, make_checked_approval, tr("You approve it."), dry_run)
+    else:
+        show_receipt(act(actor, (requests.execute.instruction(number),), dry_run=dry_run), actor.words)
 
 
 @approvals_app.command(name="request")
@@ -192,11 +211,13 @@ def _describe(actor: Actor, names: OfficerNames, item: dict[str, Any]) -> list[s
         lines.append(tr(text, members=join_messages(map(str, item["admitted"]))))
     if item["approvals"]:
         lines.append(tr("Approved by {who}.", who=names.join(_read(item["approvals"]))))
+    for vote in item.get("against", ()):
+        who, reason = names.join(_read([vote["address"]])), format_line(vote["reason"])
+        lines.append(tr("Vote against by {who}: {reason}", who=who, reason=reason))
     if item["code"] and item["code"] not in HELD_BACK:
         lines.append(tr(describe_stuck(item["number"], item["code"])))
     else:
-        needs = (item["missing"], _read(item["eligible"]), item["waitDays"], item["readyAt"])
-        lines.append(tr(describe_needs(names, *needs)))
+        lines.append(tr(describe_standing(names, item)))
     if actor.account in item["objectors"]:
         text = _("It reports your death. Reject it with: coop approvals reject {n}")
         if all(stake["duty"] != "member_status" for stake in item["stakes"]):

@@ -12,6 +12,7 @@ from node.cli.member.actions import act, act_and_show, show_receipt
 from node.cli.member.actor import open_actor, open_words
 from node.cli.member.bookkeeping import book_app
 from node.cli.member.calls import format_answer
+from node.cli.member.filing import warn_of_needs
 from node.cli.member.keys import add_contact
 from node.cli.member.member_session import session, tr
 from node.client.arguments import NOTHING, CallParser
@@ -74,7 +75,10 @@ def request(line: int, payee: str, amount: str, /, *, invoice: str = NOTHING, dr
         invoice: Hash of the supporting document: @FILE or 0x-hex.
         dry_run: Show what would happen, without signing or sending anything.
     """
-    act_and_show([("treasury.request", [str(line), payee, amount, invoice])], dry_run=dry_run)
+    actor = open_actor()
+    call = actor.words.parse_call("treasury.request", [str(line), payee, amount, invoice], actor.address)
+    warn_of_needs(actor, call)
+    show_receipt(act(actor, (call,), dry_run=dry_run), actor.words)
 
 
 @treasury_app.command

@@ -7,6 +7,7 @@ from cyclopts import App, Parameter
 
 from node.cli.member.actions import act, act_and_show, show_receipt
 from node.cli.member.actor import open_actor, open_words
+from node.cli.member.filing import warn_of_needs
 from node.cli.member.member_session import session, tr
 from node.client.arguments import NOTHING, CallParser
 from node.client.describe.calls import describe_call
@@ -43,7 +44,7 @@ def book(
     currency: str = "",
     dry_run: bool = False,
 ) -> None:
-    """Request a journal entry; other treasurers approve it as they would a payment of the same amount.
+    """Request a journal entry; other officers approve it with coop approvals.
 
     For example, coop treasury journal 2110 ada 500 settles a payable; 5020 1510 120 depreciates equipment;
     5020 1010 12 posts a bank charge.
@@ -72,7 +73,9 @@ def book(
         document=words.read(fields["document"], voucher, {}),  # type: ignore[arg-type]
         year=words.read(fields["year"], str(year), {}),  # type: ignore[arg-type]
     )
-    show_receipt(act(actor, (bookings.book.instruction(entry),), dry_run=dry_run), words)
+    call = bookings.book.instruction(entry)
+    warn_of_needs(actor, call)
+    show_receipt(act(actor, (call,), dry_run=dry_run), words)
 
 
 @book_app.command(name="list")

@@ -9,15 +9,19 @@ from node.cli.member.actor import Actor, announce_fee, to_json
 from node.cli.member.member_session import session, tr
 from node.cli.member.proven_calls import describe_proven
 from node.client import Account, Prepared, Refused
-from node.client.describe.approvals import describe_pending
+from node.client.describe.approvals import NEEDS_ELECTED, describe_pending, describe_standing
+from node.client.describe.officer_names import OfficerNames
 from node.client.errors import RequestFiled
 from node.client.filing import HELD_BACK, Filing, prepare_filing, report_filing
+from node.client.json_values import to_hex
+from node.client.lookups import try_asking
 from node.client.preview import describe_program
 from node.client.profile import Profile
 from node.client.signers import KeyringSigner, sign_proof
 from node.common.failure import Exit, Failure
 from node.common.i18n.message import Message, _
-from node.common.i18n.shared_messages import NOTHING_SIGNED
+from node.common.i18n.shared_messages import NOTHING_SIGNED, TWO_SENTENCES
+from protocol import codec
 from protocol.codec import Value
 from protocol.crypto import SecretKey
 
@@ -43,6 +47,8 @@ def escalate(
     terminal.note("\n".join([said, *describe_proven(actor, calls)]))
     cosigner = None if session.cosigner is None else _open_cosigner(actor, session.cosigner, filing)
     needs = None if filing.pending is None else describe_pending(filing.pending, actor.words)
+    if needs is not None and fetch_needs(actor, filing.call).get("needsElected"):
+        needs = TWO_SENTENCES(first=needs, second=NEEDS_ELECTED)
     if dry_run:
         why = needs or _("It needs no other approval.")
         do = _("run the command without --dry-run")
@@ -55,6 +61,24 @@ def escalate(
     terminal.note(tr(_say_obstacle(filing)) + ("" if needs is None else "\n" + tr(needs)))
     _sign(actor, filing.prepared, _("File it as a request for approval?"), keep)
     raise report_filing(actor.signer, filing.prepared.submit(allow_duplicate=True))
+
+
+def fetch_needs(actor: Actor, call: Value) -> dict[str, Any]:
+    """Ask what the item that a call files would need. Only officers are told."""
+    program = to_hex(codec.encode(((), (call,))))
+    return (
+        try_asking(actor.client, "staff_previewApproval", officer=actor.account, program=program).get("needs")
+        or {}
+    )
+
+
+def warn_of_needs(actor: Actor, call: Value) -> None:
+    """Warn the maker of a payment or a journal entry if staff alone cannot approve it."""
+    needs = fetch_needs(actor, call)
+    if needs and (
+        needs["isForMembers"] or needs["needsElected"] or needs["missing"] > len(needs["eligible"])
+    ):
+        session.terminal.warn(tr(describe_standing(OfficerNames(actor.words), needs)))
 
 
 def show_filed(filed: RequestFiled) -> Exit:

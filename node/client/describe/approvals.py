@@ -1,7 +1,7 @@
 """What a request for approval still needs, and who can supply it, in sentences."""
 
 from collections.abc import Sequence
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, Final
 
 from node.client.describe.formatter import ValueFormatter
 from node.client.describe.officer_names import OfficerNames
@@ -11,6 +11,9 @@ from protocol.types import Address
 
 if TYPE_CHECKING:
     from protocol.contracts.controls.events import Pending
+
+FOR_MEMBERS: Final = _("No officers can approve this. Only a vote of the members can pass it.")
+NEEDS_ELECTED: Final = _("One of the three signers must be a director or a supervisor.")
 
 
 def say_days(days: int) -> Message:
@@ -45,6 +48,17 @@ def describe_needs(
         return _("It needs {who}.", who=who)
     days = say_days(wait_days)
     return _("It needs {who}, then waits {days}.", who=who, days=days)
+
+
+def describe_standing(names: OfficerNames, item: dict[str, Any]) -> Message:
+    """Say what an item of `approvals_list` or `staff_previewApproval` needs."""
+    if item.get("isForMembers"):
+        return FOR_MEMBERS
+    if item.get("needsRetry"):
+        return _("It needs no more signatures. A signer runs: coop approvals retry {item}", item=item["item"])
+    eligible = list(map(names.formatter.home.find_address, item["eligible"]))
+    needs = describe_needs(names, item["missing"], eligible, item["waitDays"], item.get("readyAt", 0))
+    return TWO_SENTENCES(first=needs, second=NEEDS_ELECTED) if item.get("needsElected") else needs
 
 
 def _say_approvers(names: OfficerNames, missing: int, eligible: Sequence[Address]) -> Message:

@@ -5,7 +5,8 @@ from typing import Annotated, Any, Final
 
 import msgspec
 
-from node.backoffice.controls.queue import Item, Stake, list_items, select_items
+from node.backoffice.controls.queue import Item, Stake, find_named, list_items, select_items
+from node.backoffice.controls.standing import Standing
 from node.client.json_values import parse_network_address, to_hex
 from node.gateway.dispatch import Method, NoParams
 from node.gateway.methods.due import open_moment
@@ -50,13 +51,22 @@ class ApprovalStake(Form):
     voucher_paid: int
 
 
+class ApprovalObjection(Form):
+    """An officer who has declined an item or voted against it, and their reason."""
+
+    address: str
+    reason: str
+
+
 class ApprovalItem(Form):
     """Something that waits. `item` is its name: `12` for a request, else such as `payment-3`.
 
     `program` is empty if its calls concern other members than the reader. `missing` is null if a key policy
     decides it. `code` is the error of the last attempt to run it. `objectors` may reject it as the members
     whom it reports dead. `admitted` is filled if one admission is asked for by name: the members whom its
-    maker has verified since the last countersignature.
+    maker has verified since the last countersignature. `request` is the open request that collects its
+    signatures, or 0. With `needsElected`, one of the missing signers must be a director or a supervisor.
+    `isForMembers`: only a vote can pass it. `needsRetry`: it lacks nothing, and waits to be attempted again.
     """
 
     item: str
@@ -74,6 +84,11 @@ class ApprovalItem(Form):
     code: int
     objectors: list[str]
     admitted: list[int]
+    request: int
+    against: list[ApprovalObjection]
+    needs_elected: bool
+    is_for_members: bool
+    needs_retry: bool
 
 
 class ApprovalPage(Form):
@@ -102,8 +117,9 @@ async def list_approvals(call: Call, params: QueueParams) -> ApprovalPage:
     reader = parse_network_address(params.address, call.facts.hrp)
     with open_moment(call) as at:
         items = select_items(at.view, list_items(at, call.service.waiting.list_applications(at.view)), reader)
+        named = find_named(at.view, items, params.item or "")
     if params.item is not None:
-        found = [one for one in items if one.name == params.item]
+        found = [] if named is None else [named]
         return ApprovalPage([_write(call, one, list_admitted(call, one, reader)) for one in found], None)
     end = params.skip + ITEMS_MAX
     page = [_write(call, one, []) for one in items[params.skip : end]]
@@ -133,7 +149,19 @@ def _write(call: Call, item: Item, admitted: list[int]) -> ApprovalItem:
         stakes=[write_stake(call, stake) for stake in item.stakes],
         objectors=list(map(call.name, item.objectors)),
         admitted=admitted,
+        **write_standing(call, item.standing),
     )
+
+
+def write_standing(call: Call, standing: Standing) -> dict[str, Any]:
+    """Write the fields that the queue and the worklist take from an item's standing."""
+    return {
+        "request": standing.request,
+        "against": [ApprovalObjection(call.name(one), reason) for one, reason in standing.against],
+        "needs_elected": standing.needs_elected,
+        "is_for_members": standing.is_for_members,
+        "needs_retry": standing.needs_retry,
+    }
 
 
 def write_stake(call: Call, stake: Stake) -> ApprovalStake:

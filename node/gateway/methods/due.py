@@ -2,6 +2,8 @@
 
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
+from dataclasses import replace
+from functools import partial
 from typing import Annotated, Any, Final
 
 import msgspec
@@ -21,14 +23,17 @@ from node.gateway.debit_alerts import list_debits, list_moved
 from node.gateway.dispatch import Method
 from node.gateway.methods.param_types import AddressParam, HeightParam, Params
 from node.gateway.methods.tills import list_uncounted
+from node.gateway.next_block import make_block
 from node.gateway.permissions.common import OWN_ADDRESS, WHOLE_LEDGER
 from node.gateway.schemas import Form
 from node.gateway.seizure_notices import list_seizures
 from node.gateway.service import Call
+from node.gateway.trail_reading import list_declined, read_trail
 from node.wallet.subscription import DebitLimit, LanguageName
 from protocol import crypto
 from protocol.contracts.assets.records import get_asset
 from protocol.contracts.auth import holds_role
+from protocol.contracts.controls_rules import ControlsRules
 from protocol.contracts.directory.records import COUNTER
 from protocol.contracts.members.records import BOARD, find_by_account
 from protocol.contracts.registry.upgrades import get_versions
@@ -112,12 +117,14 @@ async def get_due(call: Call, params: DueParams) -> DueList:
     with call.view() as view:
         is_on_board = holds_role(view, parse_network_address(params.address, call.facts.hrp), BOARD)
     watches = await _find_watches(call) if is_on_board else {}
+    await _read_declines(call)
     return _make_list(call, await _find_missing(call), watches, params, call.language)
 
 
 async def list_due(call: Call, params: ReadersParams) -> list[Any]:
     """List what is due for each of some accounts."""
     missing, watches = await _find_missing(call), await _find_watches(call)
+    await _read_declines(call)
     return await call.work.collect(
         _make_list(call, missing, watches, one, one.language) for one in params.readers
     )
@@ -127,6 +134,7 @@ async def get_changes(call: Call, params: ChangesParams) -> DueChanges:
     """Say whose lists are worth asking for. Cost: the changes of the new blocks, and what is open."""
     (accounts, moved), missing = await _list_changed(call, params.after), await _find_missing(call)
     watches = await _find_watches(call)
+    await _read_declines(call)
     few: dict[Address, list[Reminder]] = {}
     with open_moment(call) as at:
         shared = [*_get_shared(call, at, missing), *list_limits(at, watches)]
@@ -138,6 +146,13 @@ async def get_changes(call: Call, params: ChangesParams) -> DueChanges:
     with call.view() as view:
         counter = COUNTER.get(view, COUNTER.key()) if call.service.directory.find_vault(view) else None
     return DueChanges(call.height, at.now, accounts, stamps, many, counter.revision if counter else 0, moved)
+
+
+async def _read_declines(call: Call) -> None:
+    with call.view() as view:
+        can_decline = ControlsRules.after(view).declining
+    if can_decline:
+        await read_trail(call)
 
 
 async def _list_changed(call: Call, after: int) -> tuple[list[str] | None, list[str]]:
@@ -182,8 +197,13 @@ async def _find_watches(call: Call) -> dict[int, Watch]:
 @contextmanager
 def open_moment(call: Call) -> Iterator[StateAtTime]:
     """Open the newest state, whatever the height of the body: the waiting room only goes forward."""
+    room, height = call.service.waiting, call.store.head().height
     with call.store.view() as state:
-        yield make_moment(call, View(state))
+        at = make_moment(call, View(state))
+        read_at = (height, at.now // _SHARED_SECONDS)
+        if room.standings_read_at != read_at:
+            room.standings, room.standings_read_at = {}, read_at
+        yield replace(at, standings=room.standings) if call.store.head().height == height else at
 
 
 def make_moment(call: Call, view: View) -> StateAtTime:
@@ -196,16 +216,23 @@ def make_moment(call: Call, view: View) -> StateAtTime:
 
     registry = call.facts.registry.at(get_versions(view)) or call.facts.registry
     return StateAtTime(
-        view, registry, call.now(), call.facts.genesis.utc_offset_seconds, format_money, call.name
+        view,
+        registry,
+        call.now(),
+        call.facts.genesis.utc_offset_seconds,
+        format_money,
+        call.name,
+        partial(make_block, call),
     )
 
 
 def _get_shared(call: Call, at: StateAtTime, missing: tuple[str, ...]) -> list[SharedReminder]:
     room = call.service.waiting
-    read_at = (call.store.head().height, at.now // _SHARED_SECONDS, missing)
+    read_at = (call.store.head().height, at.now // _SHARED_SECONDS, missing, call.service.trail.place)
     if room.shared_read_at != read_at:
         room.shared = list_shared(at, room.list_applications(at.view), missing, room.list_applicants(at.view))
         room.shared += list_uncounted(call, at)
+        room.shared += list_declined(call.service.trail, at)
         room.shared_read_at = read_at
     return room.shared
 

@@ -8,8 +8,9 @@ from typing import Annotated, Any, Final
 
 import msgspec
 
+from node.backoffice.controls.standing import judge_spending
 from node.backoffice.directory.details import shorten_name
-from node.backoffice.reminders.officers import count_needed, may_approve, may_decide
+from node.backoffice.reminders.officers import may_decide
 from node.client.json_values import parse_network_address, record_json, to_hex
 from node.common.rpc_errors import RpcFailure
 from node.gateway.dispatch import Method
@@ -36,6 +37,8 @@ from protocol.contracts.assets.receipts import PENDING, get_receipt, list_indexe
 from protocol.contracts.assets.records import AUDITOR, CASHIERS, get_cashier
 from protocol.contracts.assets.records import ID as ASSETS_ID
 from protocol.contracts.controls.officers import Officers
+from protocol.contracts.controls.records import Source
+from protocol.contracts.controls.treasury_items import TreasuryItem
 from protocol.contracts.ledger.accounts import HOLD_DUE, HOLDS, AccountName, account_key
 from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.holds import get_hold
@@ -410,9 +413,11 @@ def _appraise(call: Call, view: View, number: int) -> AppraisalForm | None:
 
 def _list_payments(call: Call, state: StateReader, officer: Address, asset: int) -> Iterator[Payment]:
     view = View(state)
+    at = make_moment(call, view)
     for one in read_query(call, state, query_waiting.question(PaymentState.REQUESTED, after=None)):
         payment, line = one.record, get_line(view, one.record.line)
-        if may_approve(view, officer, payment) and get_fund(view, line.fund).asset == asset:
+        standing = judge_spending(at, TreasuryItem(Source.PAYMENT, one.payment))
+        if officer in (*standing.eligible, *payment.approvals) and get_fund(view, line.fund).asset == asset:
             yield Payment(
                 member=find_by_account(view, payment.payee),
                 address=call.name(payment.payee),
@@ -420,7 +425,7 @@ def _list_payments(call: Call, state: StateReader, officer: Address, asset: int)
                 line=line.name,
                 amount=str(payment.amount),
                 approvals=len(payment.approvals),
-                needed=count_needed(view, payment),
+                needed=len(payment.approvals) + standing.missing,
                 has_approved=officer in payment.approvals,
             )
 

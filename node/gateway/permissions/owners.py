@@ -4,6 +4,7 @@ A transaction belongs to every account that it touched, and `redaction.py` says 
 """
 
 from collections.abc import Callable
+from dataclasses import replace
 from typing import Any, Final, TypeAlias, TypeVar
 
 from node.backoffice.controls.queue import may_read_item, read_request
@@ -17,6 +18,7 @@ from protocol.chain.transaction import decode_signed, decode_transaction
 from protocol.contracts.auth import has_role
 from protocol.contracts.controls.officers import Officers
 from protocol.contracts.controls.records import REQUESTS
+from protocol.contracts.controls.requests import could_count, list_needs
 from protocol.contracts.grants import GRANTS
 from protocol.contracts.ledger.accounts import ACCOUNT
 from protocol.contracts.lending.records import LOANS, Loan
@@ -115,7 +117,13 @@ def _handles_request(call: Call, own: Address, value: Any) -> bool:
         row = REQUESTS.get(view, REQUESTS.key(value)) if U48.holds(value) else None
         if row is None:
             return Officers(view).is_officer(own)  # An officer may learn that it has left the queue.
-        return may_read_item(view, Officers(view), read_request(view, value, row), own)
+        officers, item = Officers(view), read_request(view, value, row)
+        # Its recorded approvers lack whoever was appointed since, or counts since the adoption.
+        if officers.rules.imprest_limits and any(
+            could_count(officers, one, own) for one in list_needs(view, value)
+        ):
+            item = replace(item, eligible=(own,))
+        return may_read_item(view, officers, item, own)
 
 
 def _is_transaction(call: Call, own: Address, value: str) -> bool:

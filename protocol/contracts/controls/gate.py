@@ -225,7 +225,8 @@ class _Decision:
             return CallFailed(ControlsError.FOR_MEMBERS, Reason("controls.too_few_officers", None, self.rule))
         step, missing, eligible = found
         if self.attempt is None or self.act.instead is not None:
-            return CallFailed(ControlsError.SIGNATURES, Reason(self.rule, Step.words()[step], missing))
+            needed = "three_with_elected" if self._lacks_elected(step, self.signers) else Step.words()[step]
+            return CallFailed(ControlsError.SIGNATURES, Reason(self.rule, needed, missing))
         self.attempt.needs.append(self._describe(step, missing, eligible))
         sums = self._list_sums_with_room(step, self.signers)
         self.sums.charge(self.maker, step, sums)

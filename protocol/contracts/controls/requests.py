@@ -127,7 +127,7 @@ def file(
     waited = min(ctx.environment.waited, PENDING_DELAY_SECONDS_MAX)
     row = Request(maker, account, Hash32(crypto.sha256(program)), now, now + OPEN_SECONDS, waited, approvals)
     gas_before = view.gas_used
-    outcome, attempt = _attempt(ctx, number, row)
+    outcome, attempt = run_attempt(ctx, number, row)
     check_could_run(outcome)
     if board_calls not in (None, len(attempt.needs)):
         # The founders lend the board's roles, but not the account's own money or keys.
@@ -295,12 +295,12 @@ def _count_plain_calls(template: Template) -> int:
 
 
 def _proceed(ctx: Context, number: int, row: Request) -> Outcome:
-    outcome, attempt = _attempt(ctx, number, row)
+    outcome, attempt = run_attempt(ctx, number, row)
     _settle(ctx, number, row, outcome, attempt)
     return outcome
 
 
-def _attempt(ctx: Context, number: int, row: Request) -> tuple[Outcome, Attempt]:
+def run_attempt(ctx: Context, number: int, row: Request) -> tuple[Outcome, Attempt]:
     """Run a request with the approvals that it has, and take the run back unless they suffice."""
     view, outer = ctx.view, ctx.environment
     if outer.nesting >= PROGRAM_NESTING_MAX:

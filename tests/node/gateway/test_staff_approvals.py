@@ -81,7 +81,7 @@ def test_every_approval_that_is_offered_is_accepted_and_no_other(town):
     coop.do(who("treasurer"), c("treasury.request", 1, who("treasurer2"), 100_00, DOC))
     coop.do(who("director"), c("recovery.attest", who("tumaini"), NEW_LETTER, DOC))
     book(coop, 800_00), apply(coop, "committee", 1_000_00)
-    items = ask(town, "manager", "staff_listApprovals", tab="others")["items"]
+    items = ask(town, "supervisor", "staff_listApprovals", tab="others")["items"]
     assert sorted(one["source"] for one in items) == [
         "count",
         "journal",
@@ -90,7 +90,7 @@ def test_every_approval_that_is_offered_is_accepted_and_no_other(town):
         "recovery",
         *["request"] * 2,
     ]
-    assert not any(one["actions"] for one in items) and items[0]["source"] == "recovery"
+    assert items[0]["source"] == "recovery"
     for handle in OFFICERS:
         mine = [one["item"] for one in ask(town, handle, "staff_listApprovals")["items"]]
         assert ask(town, handle, "staff_countApprovals")["count"] == len(mine)

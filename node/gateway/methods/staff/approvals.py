@@ -12,11 +12,13 @@ from node.backoffice.controls.queue import (
     PAYMENT,
     PROGRAM,
     REQUEST,
+    SOURCE_NUMBERS,
     Item,
+    encode_spending,
     is_overseer,
     read_application,
 )
-from node.backoffice.controls.rehearsal import rehearse
+from node.backoffice.controls.rehearsal import preview_filing, rehearse
 from node.backoffice.controls.trail import Record, Trail
 from node.backoffice.controls.worklist import Task, is_board_program, is_resolution, list_approved, list_tasks
 from node.backoffice.directory.reading import find_document
@@ -28,7 +30,13 @@ from node.common.i18n.message import Translator
 from node.gateway.directory_access import find_description
 from node.gateway.dispatch import Method
 from node.gateway.method_access import ANY_OFFICE, Access, Log
-from node.gateway.methods.approvals import ApprovalStake, list_admitted, write_stake
+from node.gateway.methods.approvals import (
+    ApprovalObjection,
+    ApprovalStake,
+    list_admitted,
+    write_stake,
+    write_standing,
+)
 from node.gateway.methods.due import open_moment
 from node.gateway.methods.members import FailureParams, explain_failure
 from node.gateway.methods.param_types import AddressParam, Params
@@ -39,14 +47,18 @@ from node.gateway.permissions.offices import MANAGER
 from node.gateway.redaction import Parties
 from node.gateway.schemas import Form, read_words
 from node.gateway.service import Call
+from node.gateway.trail_reading import read_trail
 from protocol.chain.receipt import Receipt
 from protocol.codec import Value
 from protocol.contracts.controls.officers import Officers
+from protocol.contracts.controls.treasury_items import TreasuryItem
+from protocol.contracts.controls_rules import ControlsRules
 from protocol.contracts.directory.entries import Named
 from protocol.contracts.directory.records import COOP
 from protocol.contracts.lending.overrides import REASONS
 from protocol.contracts.members.records import MEMBER, find_by_account
 from protocol.errors import Code
+from protocol.params import TX_BYTES_MAX
 from protocol.types import Address, Gas, TxId
 from protocol.vm.execute import Outcome
 from protocol.vm.kinds import HASH
@@ -72,6 +84,28 @@ class WorkItemParams(WorklistParams):
     """An officer, and the name of an item."""
 
     item: Annotated[str, msgspec.Meta(max_length=40)]
+
+
+class FilingParams(WorklistParams):
+    """An officer, and a program with one call that asks for a payment, a journal entry or an approval."""
+
+    program: Annotated[str, msgspec.Meta(max_length=2 * TX_BYTES_MAX + 2)]
+
+
+class FilingNeeds(Form):
+    """What an item would need if it were filed now; the fields are those of `approvals_list`."""
+
+    missing: int
+    eligible: list[str]
+    wait_days: int
+    needs_elected: bool
+    is_for_members: bool
+
+
+class FilingPreview(Form):
+    """`needs` is null if the call would fail, or would leave nothing waiting."""
+
+    needs: FilingNeeds | None
 
 
 class WorkCount(Form):
@@ -100,8 +134,9 @@ class WorkItem(Form):
 
     `program` holds its calls, and is empty if the reader may not see them. `missing` counts the further
     signatures that it needs from those who are `eligible`. `actions` are what the reader may do: approve,
-    reject, withdraw, retry or escalate. `carriedBy` is the request in which its last approval waits, or 0.
-    A payment or journal entry has the `purpose` of its voucher, and names for the classes of its accounts.
+    reject, decline, withdraw, retry or escalate. `carriedBy` is the request in which its last approval waits,
+    or 0. A payment or journal entry has the `purpose` of its voucher, and names for the classes of its
+    accounts. The fields from `request` on are those of `approvals_list`.
     """
 
     item: str
@@ -124,6 +159,11 @@ class WorkItem(Form):
     expires: int = 0
     actions: list[str] = msgspec.field(default_factory=list)
     carried_by: int = 0
+    request: int = 0
+    against: list[ApprovalObjection] = msgspec.field(default_factory=list)
+    needs_elected: bool = False
+    is_for_members: bool = False
+    needs_retry: bool = False
 
 
 class WorkPage(Form):
@@ -170,7 +210,7 @@ async def count_approvals(call: Call, params: WorklistParams) -> WorkCount:
 
 async def list_page(call: Call, params: WorklistPageParams) -> WorkPage:
     """List what waits for an officer, what waits for others, or what was decided, newest first."""
-    reader, trail = parse_network_address(params.officer, call.facts.hrp), await _read_trail(call)
+    reader, trail = parse_network_address(params.officer, call.facts.hrp), await read_trail(call)
     page = slice(params.skip, params.skip + PAGE_ITEMS)
     with open_moment(call) as at:
         tasks = list_worklist(call, at, reader)
@@ -186,11 +226,14 @@ async def list_page(call: Call, params: WorklistPageParams) -> WorkPage:
 
 async def get_item(call: Call, params: WorkItemParams) -> WorkDetail:
     """Show an item with its test run, or say who has decided it."""
-    reader, trail = parse_network_address(params.officer, call.facts.hrp), await _read_trail(call)
+    reader, trail = parse_network_address(params.officer, call.facts.hrp), await read_trail(call)
     with open_moment(call) as at:
         view, tasks = at.view, {one.item.name: one for one in list_worklist(call, at, reader)}
-        if (task := tasks.get(params.item)) is None:
-            detail, outcome = WorkDetail(_find_decided(call, at, trail, params.item, reader)), None
+        name, asked = params.item, trail.records.get(params.item)
+        if asked is not None and asked.serves and at.signers.rules.one_queue:
+            name = asked.serves
+        if (task := tasks.get(name)) is None:
+            detail, outcome = WorkDetail(_find_decided(call, at, trail, name, reader)), None
         else:
             outcome = rehearse(at, make_block(call, at), task.item, reader)
             carries = [_write_task(call, view, trail, one) for one in _list_carried(call, at, task.item)]
@@ -205,6 +248,16 @@ async def get_item(call: Call, params: WorkItemParams) -> WorkDetail:
     if any(members):
         await log_reading(call, "staff_getApproval", filter(None, members), is_repeated=True)
     return detail
+
+
+async def preview_item(call: Call, params: FilingParams) -> FilingPreview:
+    """Say what an item would need, before its maker signs."""
+    maker = parse_network_address(params.officer, call.facts.hrp)
+    with open_moment(call) as at:
+        found = preview_filing(at, make_block(call, at), maker, from_hex(params.program, "program"))
+    return FilingPreview(
+        None if found is None else FilingNeeds.of(found, eligible=list(map(call.name, found.eligible)))
+    )
 
 
 def _list_carried(call: Call, at: StateAtTime, item: Item) -> list[Task]:
@@ -260,16 +313,17 @@ def list_worklist(call: Call, at: StateAtTime, reader: Address) -> list[Task]:
 
 async def list_work_parties(call: Call, reader: Address) -> set[Address]:
     """List everybody who appears in an officer's worklist or its history."""
-    trail, found = await _read_trail(call), set[Address | None]()
+    trail, found = await read_trail(call), set[Address | None]()
     with open_moment(call) as at:
         parties, items = Parties(call, at.view), [task.item for task in list_worklist(call, at, reader)]
         items += [task.item for item in items for task in _list_carried(call, at, item)]
         for item in items:
-            found.update(item.approvals, item.eligible, _walk_parties(parties, item))
+            found.update(
+                item.approvals, item.eligible, dict(item.standing.against), _walk_parties(parties, item)
+            )
             found.update(*[parties.of_value(MEMBER, one) for one in list_admitted(call, item, reader)])
         for _, record in _list_decided(at.view, trail, reader):
-            filed = read_application(at, record.number) if record.source == LOAN else record
-            found.update(record.signed, _walk_parties(parties, filed))
+            found.update(record.signed, record.against, _walk_parties(parties, _add_filing(at, record)))
             found.add(record.decision.by if record.decision else None)
     return set(filter(None, found))
 
@@ -287,25 +341,16 @@ def _sees_all(view: View, reader: Address) -> bool:
     return is_overseer(officers, reader) or reader in officers.list_holders(MANAGER)
 
 
-async def _read_trail(call: Call) -> Trail:
-    trail = call.service.trail
-    with call.view() as view:
-        officers = Officers(view)
-        accounts = [*officers.list_persons(), *[one.address for one in officers.founding]]
-    for _ in trail.catch_up(call.store, call.facts.genesis_hash, call.store.head().height, accounts):
-        await call.work.turn()
-    return trail
-
-
 def _is_private(view: View, record: Record) -> bool:
     return record.source == PROGRAM and not is_board_program(view, record.number)
 
 
 def _list_decided(view: View, trail: Trail, reader: Address) -> list[tuple[str, Record]]:
-    sees_all = _sees_all(view, reader)
+    sees_all, has_one_queue = _sees_all(view, reader), ControlsRules.after(view).one_queue
     decided = [
         (record.decision.time, name, record)
         for name, record in trail.records.items()
+        if record.serves is None or not has_one_queue
         if record.decision and (record.involves(reader) or (sees_all and not _is_private(view, record)))
     ]
     return [(name, record) for _, name, record in sorted(decided, key=lambda one: one[0])[::-1]]
@@ -326,7 +371,7 @@ def _find_decided(call: Call, at: StateAtTime, trail: Trail, name: str, reader: 
         found
         if is_shown
         else msgspec.structs.replace(
-            found, program="0x", memo=None, purpose=None, account_names={}, stakes=[]
+            found, program="0x", memo=None, purpose=None, account_names={}, stakes=[], against=[]
         )
     )
 
@@ -355,12 +400,21 @@ def _name_accounts(call: Call, program: bytes) -> dict[int, str]:
     return names
 
 
+def _add_filing(at: StateAtTime, record: Record) -> Record:
+    """Add from the state what the trail has not seen, since a borrower or a claimant is no officer."""
+    if record.source == LOAN:
+        item = read_application(at, record.number)
+        return replace(record, maker=item.maker, filed=item.filed, program=item.program, stakes=item.stakes)
+    if record.source in (PAYMENT, JOURNAL) and not record.program:
+        row = TreasuryItem(SOURCE_NUMBERS[record.source], record.number).read(at.view)
+        return replace(record, maker=row.requester, program=encode_spending(row))
+    return record
+
+
 def _write_record(call: Call, at: StateAtTime, name: str, record: Record) -> WorkItem:
     assert record.decision is not None, "only decided records are shown"
     view, (outcome, by, time) = at.view, record.decision
-    if record.source == LOAN:  # The trail has not seen the filing, since the borrower is no officer.
-        item = read_application(at, record.number)
-        record = replace(record, maker=item.maker, filed=item.filed, program=item.program, stakes=item.stakes)
+    record = _add_filing(at, record)
     return WorkItem(
         name,
         record.source,
@@ -375,6 +429,7 @@ def _write_record(call: Call, at: StateAtTime, name: str, record: Record) -> Wor
         _name_accounts(call, record.program),
         WorkDecision(outcome, None if by is None else call.name(by), time),
         stakes=[write_stake(call, stake) for stake in record.stakes],
+        against=[ApprovalObjection(call.name(one), reason) for one, reason in record.against.items()],
     )
 
 
@@ -396,6 +451,7 @@ def _write_task(call: Call, view: View, trail: Trail, task: Task) -> WorkItem:
         stakes=[write_stake(call, stake) for stake in item.stakes],
         actions=list(task.actions),
         carried_by=task.carried_by,
+        **write_standing(call, item.standing),
     )
 
 
@@ -425,5 +481,14 @@ METHODS: tuple[Method[Any], ...] = (
         get_item,
         access=Access(offices=(ANY_OFFICE,), names_officer=True, log=Log.NEVER),
         param_texts={"item": "name of the item, such as 12 or payment-3"},
+    ),
+    Method(
+        "staff_previewApproval",
+        FilingParams,
+        FilingPreview,
+        "Whose approval a payment, a journal entry or a request would need.",
+        preview_item,
+        access=Access(offices=(ANY_OFFICE,), names_officer=True, log=Log.NEVER),
+        param_texts={"program": "one call of treasury.request, treasury.book or controls.request"},
     ),
 )

@@ -127,22 +127,27 @@ def test_the_ceiling_of_the_file_is_that_of_the_chain():
 
 
 def test_the_directors_of_a_village_can_hold_all_staff_roles(tmp_path):
-    roles = ("cashier", "custodian", "loan_officer", "desk", "registrar", "valuer")
+    roles = ("cashier", "custodian", "loan_officer", "desk", "valuer")
     summary = summarise(
-        make_folder(tmp_path / "f", "village", offices={role: ["wema", "lulu"] for role in roles})
+        make_folder(
+            tmp_path / "f",
+            "village",
+            offices={"registrar": ["omari"]} | {role: ["wema", "lulu"] for role in roles},
+        )
     )
-    assert "wema is appointed as: cashier, custodian, desk, loan_officer, registrar, valuer." in summary
+    assert "wema is appointed as: cashier, custodian, desk, loan_officer, valuer." in summary
     assert sum(line.startswith("Waived control") for line in summary) == 2
 
 
 def test_a_village_admits_three_members_alone_and_none_without_papers():
-    coop, codes = Founded("village", members=6), []  # the fourth was countersigned
-    for name in ("a", "b"):
+    coop, codes = Founded("village", members=6), []
+    coop.review()
+    for name in "abcd":
         one = person(name)
         number = coop.do(coop.registrar, c("members.apply", 1, one, DOC, None))
-        coop.do(coop.till, c("assets.cash_in", coop.till, one, 1, coop.share, coop.ref()))
+        coop.bring_cash(coop.till, one, coop.share)
         coop.do(one, c("shares.buy", one, 1, 1))
         assert coop.ask("members", "member", number).status == MemberStatus.APPLICANT
         attest = c("members.attest_kyc", number, 1, 1 << 30, DOC, name.encode() * 32)
         codes.append(coop.send(coop.registrar, attest).code)
-    assert codes == [0, ControlsError.SIGNATURES]
+    assert codes == [0, 0, 0, ControlsError.SIGNATURES]

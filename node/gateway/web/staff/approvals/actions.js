@@ -1,7 +1,7 @@
 // What a signer does with an item: approve, decline, withdraw an approval, try again, or ask for a second count.
 import { HELD_BACK, act } from '../../act.js';
 import { unhex } from '../../codec.js';
-import { button, closeSheet, openSheet, signButton } from '../../controls.js';
+import { askButton, button, closeSheet, openSheet, signButton, textField } from '../../controls.js';
 import { h, reload } from '../../dom.js';
 import { date, t } from '../../i18n.js';
 import { me } from '../../me.js';
@@ -10,6 +10,7 @@ import { sha256 } from '../../sha256.js';
 import { findApprovalRoute } from '../bank/approval_routes.js';
 import { banner } from '../parts.js';
 import { loadPeople, personText } from '../people.js';
+import { membersBanner } from './needs.js';
 import { OUTCOME_TONES } from './queue.js';
 import { isCount, kindOf, titleOf } from './wording.js';
 
@@ -20,11 +21,23 @@ const count = ({ told, number }) => [
   { hold: number },
 ];
 
+const REASON_BYTES_MAX = 240;
+
+/** The calls of a payment or a journal entry. Without a request, approving it again files one. */
+const spending = (source, approve, reject) => ({
+  approve,
+  reject,
+  decline: ({ number }, reason) => ['controls.decline', { source, number, reason }],
+  withdraw: ({ request }) => ['controls.withdraw', { request }],
+  retry: (item) => (item.request ? ['controls.execute', { request: item.request }] : approve(item)),
+});
+
 /** For each source of an item, the call of each action. */
 const CALLS = {
   request: {
     approve: (item) => ['controls.approve', { request: item.number, hash: digest(item) }],
     reject: ({ number }) => ['controls.reject', { request: number }],
+    decline: ({ number }, reason) => ['controls.decline', { source: 1, number, reason }],
     withdraw: ({ number }) => ['controls.withdraw', { request: number }],
     retry: ({ number }) => ['controls.execute', { request: number }],
   },
@@ -34,14 +47,16 @@ const CALLS = {
     withdraw: ({ number }) => ['multisig.revoke', { pending: number }],
     retry: ({ number }) => ['multisig.execute', { pending: number }],
   },
-  payment: {
-    approve: ({ number }) => ['treasury.approve', { payment: number }],
-    reject: ({ number }) => ['treasury.reject', { payment: number }],
-  },
-  journal: {
-    approve: ({ number }) => ['treasury.approve_booking', { booking: number }],
-    reject: ({ number }) => ['treasury.reject_booking', { booking: number }],
-  },
+  payment: spending(
+    2,
+    ({ number }) => ['treasury.approve', { payment: number }],
+    ({ number }) => ['treasury.reject', { payment: number }],
+  ),
+  journal: spending(
+    3,
+    ({ number }) => ['treasury.approve_booking', { booking: number }],
+    ({ number }) => ['treasury.reject_booking', { booking: number }],
+  ),
   count: { approve: count, escalate: count },
   recovery: { approve: ({ told }) => ['recovery.confirm', { account: told.calls[0].values.account }] },
 };
@@ -61,7 +76,7 @@ const hasFailed = ({ events }) =>
   );
 
 // The item is read and tried again first, since the screen may be some seconds old.
-async function perform(action, item, describe) {
+async function perform(action, item, describe, reason = '') {
   const { found, failure } = await call('staff_getApproval', { officer: me.address, item: item.item });
   if (!found || found.decision) {
     await loadPeople([found?.decision.by]);
@@ -71,17 +86,30 @@ async function perform(action, item, describe) {
   }
   const what = `${kindOf(item)} · ${titleOf(item)}`;
   const wouldFail = failure && ['approve', 'retry'].includes(action);
-  await act([CALLS[item.source][action](item)], {
-    say: (_, { isDone = false } = {}) => t(`approvals.${isDone ? 'done' : 'effect'}.${action}`, { what }),
+  const verb = action === 'decline' && item.isResolution ? 'oppose' : action;
+  await act([CALLS[item.source][action](item, reason)], {
+    say: (_, { isDone = false } = {}) => t(`approvals.${isDone ? 'done' : 'effect'}.${verb}`, { what, reason }),
     more: () => [wouldFail && banner('bad', t('approvals.wouldFail'), failure.message), describe()],
     printed: (receipt) => hasFailed(receipt) && banner('bad', t('approvals.notCarriedOut')),
   });
+}
+
+function declineButton(item, describe) {
+  const verb = item.isResolution ? 'oppose' : 'decline';
+  const items = () => [
+    h('p', t(`approvals.note.${verb}`)),
+    textField('reason', t('approvals.reason'), REASON_BYTES_MAX, true),
+    h('p.soft.small', t('approvals.reason.note')),
+  ];
+  const submit = ({ reason }) => perform('decline', item, describe, reason);
+  return askButton(t(`approvals.do.${verb}`), items, submit, 'second');
 }
 
 function outlook({ item, failure }) {
   const { actions, missing, waitDays, readyAt, carriedBy, signed, source, expires } = item;
   const request = h('a', { href: `#approvals/${carriedBy}` }, t('approvals.seeRequest'));
   if (carriedBy && !actions.includes('approve')) return banner('warn', t('approvals.carriedBy'), request);
+  if (item.isForMembers) return membersBanner();
   if (!missing) {
     const isLater = readyAt > me.coop.time;
     if (isLater && actions.includes('approve')) {
@@ -90,7 +118,7 @@ function outlook({ item, failure }) {
     }
     const note = isLater
       ? t('approvals.ready.at', { time: date(readyAt, 'hour') })
-      : failure && t('approvals.ready.retry');
+      : (failure || item.needsRetry) && t(failure ? 'approvals.ready.retry' : 'approvals.ready.freed');
     return banner('plain', t('approvals.ready'), note);
   }
   if (!actions.includes('approve'))
@@ -101,10 +129,11 @@ function outlook({ item, failure }) {
   const effect = waitDays
     ? t('approvals.last.waits', { n: waitDays })
     : source !== 'recovery' &&
-      t(['request', 'count'].includes(source) ? 'approvals.last.atOnce' : 'approvals.last.further');
+      t(item.request || source === 'count' ? 'approvals.last.atOnce' : 'approvals.last.further');
+  const mayRefuse = actions.includes('reject') || actions.includes('decline') || item.against.length > 0;
   return [
     missing === 1 && !failure && banner('warn', t('approvals.last'), effect),
-    !actions.includes('reject') && expires > 0 && h('p.soft.small', t('approvals.oppose', { day: date(expires) })),
+    !mayRefuse && expires > 0 && h('p.soft.small', t('approvals.oppose', { day: date(expires) })),
   ];
 }
 
@@ -119,7 +148,7 @@ export function actionButtons(open, describe) {
   const isRefused = failure && !['request', 'program'].includes(item.source);
   const labels = {
     approve: failure ? 'approveAnyway' : isCount(item) ? 'approve.count' : 'approve',
-    reject: item.maker === me.address ? 'cancel' : 'reject',
+    reject: item.maker === me.address ? 'cancel' : item.actions.includes('decline') ? 'veto' : 'reject',
   };
   const [route, label] = findApprovalRoute(item.told?.calls ?? []) ?? [];
   const offer = (action) =>
@@ -131,5 +160,6 @@ export function actionButtons(open, describe) {
           ['approve', 'retry'].includes(action) && !failure ? 'main' : 'second',
         );
   const offered = item.actions.filter((action) => CALLS[item.source]?.[action] && !(isRefused && action === 'approve'));
-  return [outlook(open), offered.length > 0 && h('div.buttons.decide', offered.map(offer))];
+  const buttons = offered.map((action) => (action === 'decline' ? declineButton(item, describe) : offer(action)));
+  return [outlook(open), buttons.length > 0 && h('div.buttons.decide', buttons)];
 }

@@ -133,12 +133,14 @@ function testRun({ isTested, failure }) {
   return banner('bad', `✕ ${t('approvals.wouldFail')}`, new Refused(failure.data.slug, failure).lines[0]);
 }
 
-function signatures({ signed, eligible, missing, decision }) {
+function signatures({ signed, eligible, missing, decision, against, needsElected, isForMembers }) {
   const name = (address) => [person(address), address === me.address && t('approvals.you')];
   const when = (time) => (time ? t('approvals.signedAt', { time: date(time, 'hour') }) : t('approvals.signed'));
-  const others = missing ? [...eligible].sort((a, b) => Number(b === me.address) - Number(a === me.address)) : [];
+  const undecided = eligible.filter((one) => !against.some(({ address }) => address === one));
+  const others = missing ? undecided.sort((a, b) => Number(b === me.address) - Number(a === me.address)) : [];
   const title = decision ? t('approvals.signatures.done') : t('approvals.signatures', { of: signed.length + missing });
   return (
+    !isForMembers &&
     signed.length + missing > 0 &&
     h(
       'div',
@@ -148,10 +150,16 @@ function signatures({ signed, eligible, missing, decision }) {
         signed.map(({ address, time }) => h('li', h('span', name(address)), h('span.good.passed', when(time)))),
         others.map((address) => h('li', h('span', name(address)), h('span.soft', t('approvals.notSigned')))),
         missing > 0 && !others.length && h('li.soft', t('approvals.nobody')),
+        needsElected && h('li.soft', t('approvals.needsElected')),
       ),
     )
   );
 }
+
+const objections = ({ against, isResolution }) =>
+  against.map(({ address, reason }) =>
+    h('p.quote', t(isResolution ? 'approvals.against' : 'approvals.reasonOf', { who: personText(address), reason })),
+  );
 
 function technicalDetails({ item, failure }) {
   const plain = (_, value) => (typeof value === 'bigint' ? String(value) : value);
@@ -181,6 +189,7 @@ export function itemCard(open) {
     { key: name },
     h('div', h('p.soft.small', [kindOf(item), originOf(item)].filter(Boolean).join(' · ')), h('h2', titleOf(item))),
     item.decision && decisionBanner(item.decision),
+    objections(item),
     papers(open),
     content(item),
     stakes(open),

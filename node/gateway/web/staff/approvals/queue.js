@@ -11,8 +11,10 @@ import { amountOf, kindOf, titleOf } from './wording.js';
 /** @type {Record<string, import('../parts.js').Tone>} */
 export const OUTCOME_TONES = { done: 'good', rejected: 'bad', expired: 'plain' };
 
-function standing({ decision, actions, expires, readyAt, missing, signed }) {
+function standing({ decision, actions, expires, readyAt, missing, signed, needsRetry, isForMembers }) {
   if (decision) return badge(t(`approvals.outcome.${decision.outcome}`), OUTCOME_TONES[decision.outcome]);
+  if (isForMembers) return badge(t('approvals.needsVote'), 'warn');
+  if (needsRetry) return badge(t('approvals.do.retry'), 'warn');
   if (actions.includes('retry')) return badge(t('approvals.failed'), 'bad');
   if (!missing && readyAt) return badge(t('approvals.waitsUntil', { day: date(readyAt, 'short') }));
   if (expires && Math.floor((expires + me.coop.utcOffset) / DAY) <= today())

@@ -12,7 +12,7 @@ import { describeItems } from './wording.js';
 
 const TABS = ['mine', 'others', 'history'];
 /** The offices that see the queue and sign nothing in it. */
-const WATCHERS = ['manager', 'auditor', 'engaged'];
+const WATCHERS = ['auditor', 'engaged'];
 
 /** `suggested` is open without being named in the route. It stays, so that the screen says who has decided it. */
 const state = { tab: null, skip: 0, suggested: null };

@@ -50,7 +50,7 @@ export function listMainCalls({ told }) {
 /** Such as "Board resolution 27". */
 export function kindOf(item) {
   const ofRequest = item.source === 'request' && KINDS[listMainCalls(item)[0]?.name];
-  const kind = item.isResolution ? 'resolution' : ofRequest || item.source;
+  const kind = item.isResolution && !['payment', 'journal'].includes(item.source) ? 'resolution' : ofRequest || item.source;
   return t(`approvals.kind.${kind}`, { n: item.number });
 }
 

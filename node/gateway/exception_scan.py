@@ -160,7 +160,7 @@ class ExceptionScan:
         approvers = tuple(who for who in dict.fromkeys(earlier) if who not in signers)
         duties = list(dict.fromkeys(duties))
         # An officer's private transaction may pay other members too, whom the report does not name.
-        shown = calls if duties else ()
+        shown = calls if duties else exceptions.list_witnessed_calls(calls, events)
         return Entry(time, counted, duties, receipt.tx_id, events, signers, approvers, shown, postings)
 
     def _list_own_postings(self, view: View, receipt: Receipt) -> Iterator[OwnPosting]:

@@ -16,17 +16,21 @@ from protocol.contracts.assets import deposits, freezes, issue, till_work
 from protocol.contracts.charges import waivers as charges
 from protocol.contracts.controls import events as controls
 from protocol.contracts.controls import requests
+from protocol.contracts.controls.counter_records import LetterRestored, LetterStopped, ServedAtCounter
 from protocol.contracts.controls.guard import find_control
+from protocol.contracts.controls.key_records import KeysUnconfirmed
 from protocol.contracts.lending import events as lending
 from protocol.contracts.members import roles
 from protocol.contracts.members.methods import EstateEvent
 from protocol.contracts.members.records import MemberStatus, get_member
 from protocol.contracts.members.status import Changed
+from protocol.contracts.restrictions import KeysRestored
 from protocol.contracts.teller import claims as teller_claims
 from protocol.contracts.teller import reversals as teller
 from protocol.contracts.treasury import bookings, spending
 from protocol.contracts.treasury.bookings import BookingTurned
 from protocol.contracts.treasury.records import PaymentState
+from protocol.contracts.voting.records import ID as VOTING
 from protocol.types import Address
 from protocol.vm.contract import Registry
 from protocol.vm.events import EventRecord
@@ -57,7 +61,17 @@ _EVENTS: Final[dict[str, tuple[type[EventRecord], ...]]] = {
     ),
     "streams": (spending.Streamed,),
     "status": (EstateEvent, freezes.Frozen),
-    "keys": (auth.PolicySet, recovery.Begun, recovery.Cancelled, recovery.Finished, controls.Marked),
+    "keys": (
+        auth.PolicySet,
+        recovery.Begun,
+        recovery.Cancelled,
+        recovery.Finished,
+        controls.Marked,
+        KeysUnconfirmed,
+        KeysRestored,
+        LetterStopped,
+        LetterRestored,
+    ),
 }
 _HEADINGS: Final = {
     (record.TYPE.contract, record.TYPE.id): heading
@@ -93,6 +107,8 @@ def classify(event: Event) -> str | None:
         return "streams"  # `treasury` emits nothing when a stream is opened.
     if any(one.from_ in _IMPOSED or one.to in _IMPOSED for one in Changed.find_all([event])):
         return "status"
+    if any(one.witnesses for one in ServedAtCounter.find_all([event])):
+        return "counter"
     return _HEADINGS.get((event.contract, event.event))
 
 
@@ -133,6 +149,13 @@ def list_effective_calls(view: View, calls: Sequence[Value], events: Sequence[Ev
         found.append(spending.request.instruction(row.line, row.payee, row.amount, row.document))
     found += [bookings.book.instruction(bookings.get_booking(view, n).entry) for n in _list_posted(events)]
     return tuple(found)
+
+
+def list_witnessed_calls(calls: Sequence[Value], events: Sequence[Event]) -> tuple[Value, ...]:
+    """List what a member did at the counter before a witness, except how they voted."""
+    served = [one for one in ServedAtCounter.find_all(events) if one.witnesses and one.contract != VOTING]
+    methods = [(one.contract, one.method) for one in served]
+    return tuple(call for call in calls if isinstance(call, tuple) and call[:2] in methods)
 
 
 def _list_paid(events: Sequence[Event]) -> list[int]:

@@ -50,6 +50,8 @@ STAKE_TEXTS: Final[dict[RiskKind, Message]] = {
     "loans": _("the loans that the products' rules allow"),
     "admissions": _("the votes and automatic loans of {limit} false members"),
     "recoveries": _("the accounts of members who miss the notice of a recovery"),
+    "undone_deposits": _("the real deposits that they reverse or refund, until a member shows the receipt"),
+    "undone_repayments": _("with a loan officer, the recent repayments that they reverse and so lend again"),
     "scores": _("automatic loans that a higher score allows"),
     "valuations": _("the loans that falsely valued collateral secures"),
     "identities": _("the transfers and accounts of those whose records they falsify"),

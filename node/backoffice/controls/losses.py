@@ -25,6 +25,7 @@ from node.backoffice.controls.risks import (
 from node.wallet.activation import DESK
 from protocol.builtins import LATEST
 from protocol.contracts.acts import ANY, Step
+from protocol.contracts.bank.rules import BankRules
 from protocol.contracts.controls.amounts import get_amounts, multiply
 from protocol.contracts.controls.duties import MERGED, Duty, get_duties, get_duty, get_limits
 from protocol.contracts.controls.officers import Officers
@@ -90,7 +91,7 @@ class Exposure:
 
     def __init__(self, view: View, registry: Registry, asset: int) -> None:
         self._view, self._asset, self._rules = view, asset, ControlsRules.of(registry)
-        self._officers = Officers(view)
+        self._officers, self._bank_rules = Officers(view), BankRules.of(registry)
         methods = list(list_officers_methods(registry))
         self._unknown = {name: duty for name, duty, _ in methods if name not in DECLARED}
         self._callers = {name: set(roles) for name, _, roles in methods}
@@ -147,6 +148,8 @@ class Exposure:
         """Return the duty that bounds a risk, if the running version has it."""
         if risk.duty is None or risk.duty not in (*get_duties(self._rules), *MERGED):
             return None
+        if "bank.post_confirmed" in risk.methods and not self._bank_rules.officers_reconcile:
+            return None
         return get_duty(self._rules, risk.duty)
 
     def _measure(self, risk: Risk, team: tuple[Person, ...]) -> Iterator[Stake]:
@@ -156,6 +159,8 @@ class Exposure:
         duty = self._find_duty(risk)
         callers = {role for name in risk.methods for role in self._callers.get(name, ())}
         seconds = {BOARD, *risk.seconds, *(duty.checkers if duty else ())}
+        if risk.takes_colleague:
+            seconds = set(risk.seconds)
         makers = [place for place, person in enumerate(team) if callers.intersection(person)]
         for maker in makers:
             has_second = any(seconds.intersection(one) for place, one in enumerate(team) if place != maker)

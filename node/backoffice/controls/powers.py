@@ -143,6 +143,8 @@ def _list_waivers(view: View, officers: Officers) -> Iterator[Waiver]:
     yield from (Waiver("pair", pair) for pair in sorted(pairs))
     if not _verifies_identity(view):
         yield Waiver("no_identity_check")
+    if officers.rules.confirmed_keys:  # A letter no longer acts in an office.
+        return
     policies = [auth.find_policy(view, account) for account in officers.list_persons()]
     if count := sum(1 for policy in policies if policy is not None and list_letter_keys(policy)):
         yield Waiver("letters", count=count)

@@ -17,6 +17,7 @@ from protocol.contracts.controls.roles import (
     CUSTODIAN,
     LOAN_OFFICER,
     MANAGER,
+    PREPARERS,
     SECOND_OFFICERS,
     SUPERVISORS,
 )
@@ -45,6 +46,8 @@ RiskKind: TypeAlias = Literal[
     "loans",
     "admissions",
     "recoveries",
+    "undone_deposits",
+    "undone_repayments",
     "scores",
     "valuations",
     "identities",
@@ -86,6 +89,7 @@ class Risk(NamedTuple):
         duty: whose limits bound it, if any.
         seconds: who can be the second officer, besides directors and the checkers of the duty.
         is_former: it exists only without imprest limits.
+        takes_colleague: only one of `seconds` can be the second officer, as in a committee.
     """
 
     kind: RiskKind
@@ -94,6 +98,7 @@ class Risk(NamedTuple):
     takes_two: bool = False
     seconds: tuple[str, ...] = ()
     is_former: bool = False
+    takes_colleague: bool = False
 
 
 TELLER: Final[Person] = (CASHIER, DESK)
@@ -120,13 +125,27 @@ RISKS: Final = (
     Risk("payments", ("treasury.approve_booking",), DutyKind.JOURNAL_ENTRY, seconds=(BOOKKEEPER,)),
     Risk("payments", ("lending.waive", "charges.waive"), DutyKind.WAIVER, seconds=(LOAN_OFFICER,)),
     Risk("overrides", (LEND_ALONE,), DutyKind.LOAN_OVERRIDE),
-    Risk("overrides", ("lending.approve",), DutyKind.LOAN_OVERRIDE, takes_two=True, seconds=(COMMITTEE,)),
+    Risk(
+        "overrides",
+        ("lending.approve",),
+        DutyKind.LOAN_OVERRIDE,
+        takes_two=True,
+        seconds=(COMMITTEE,),
+        takes_colleague=True,
+    ),
     Risk("loans", (LEND_ALONE,)),
-    Risk("loans", ("lending.approve",), takes_two=True, seconds=(COMMITTEE,)),
+    Risk("loans", ("lending.approve",), takes_two=True, seconds=(COMMITTEE,), takes_colleague=True),
     Risk("all_codes", (ACT_BY_LETTER,), takes_two=True, seconds=_WITNESSES),
     Risk("all_codes", (ACT_BY_LETTER,), is_former=True),
     Risk("admissions", ("members.attest_kyc", "members.admit"), DutyKind.ADMISSION),
     Risk("recoveries", ("recovery.attest", "recovery.confirm"), takes_two=True),
+    Risk("undone_deposits", _DEPOSITS, takes_two=True, seconds=(CASHIER, *SECOND_OFFICERS)),
+    Risk(
+        "undone_repayments",
+        ("lending.reverse",),
+        takes_two=True,
+        seconds=(LOAN_OFFICER, COMMITTEE, *SECOND_OFFICERS),
+    ),
     Risk("scores", ("credit.attest",)),
     Risk("valuations", ("security.value",), takes_two=True, seconds=(VALUER, *SECOND_OFFICERS)),
     Risk("identities", ("directory.set_record", "directory.set_contacts"), is_former=True),
@@ -147,7 +166,7 @@ GIVES_NOTHING: Final = {
         "directory.propose_contacts directory.set_identity directory.set_pepper lending.give_reason "
         "members.apply members.certify members.reactivate sched.retry surplus.note voting.be_clerk"
     ),
-    "It moves cash that the till limit and the sum of shortages already count.": (
+    "It moves a till's cash, which the risks of taking deposits already count.": (
         "assets.confirm_cash assets.count_cash assets.draw assets.hand_over assets.refund_cash "
         "teller.confirm teller.reverse"
     ),
@@ -156,7 +175,7 @@ GIVES_NOTHING: Final = {
         "shares.approve_transfer"
     ),
     "It corrects an entry or a due date, and the money stays owed.": (
-        "bank.close_schedule lending.backdate lending.grant_plan lending.reschedule lending.reverse"
+        "bank.close_schedule lending.backdate lending.grant_plan lending.reschedule"
     ),
 }
 """The other methods that one or two officers can pass, by the reason why they add nothing to a loss."""
@@ -181,7 +200,7 @@ GROUPS: Final[dict[GroupKind, list[tuple[Person, ...]]]] = {
     "other": _teams(
         _each(BOOKKEEPER, SUPERVISORS, AUDITOR, VALUER, RECORDER, "compliance", "directory", "scheduler")
     ),
-    "books": _teams(_each(BOOKKEEPER, TREASURER, BOARD), _each(*SECOND_OFFICERS)),
+    "books": _teams(_each(*PREPARERS), _each(*SECOND_OFFICERS)),
     "teller_custodian": _teams([TELLER], _each(CUSTODIAN)),
     "committee": _teams(_each(COMMITTEE), _each(COMMITTEE)),
     "teller_witness": _teams([TELLER], [TELLER, *_each(SUPERVISORS, *SECOND_OFFICERS, BOARD)]),

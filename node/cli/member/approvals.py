@@ -11,6 +11,7 @@ from node.backoffice.terms.proposals import Asked, Values, make_program, read_sh
 from node.cli.member.actions import act, show_receipt
 from node.cli.member.actor import Actor, open_actor
 from node.cli.member.member_session import session, tr
+from node.cli.member.review_lists import describe_reviews_in
 from node.client import Account, approvals
 from node.client.describe.approvals import describe_standing, describe_stuck
 from node.client.describe.officer_names import OfficerNames
@@ -70,6 +71,8 @@ def show(item: str, /) -> None:
     actor = open_actor()
     found = _fetch(actor, item)
     lines = _describe(actor, OfficerNames(actor.words), found)
+    if actor.account in (found["maker"], *found["approvals"], *found["eligible"]):
+        lines += describe_reviews_in(actor, from_hex(found["program"]), to_sign=False)
     session.terminal.show(found | {"lines": lines}, "\n".join(lines))
 
 
@@ -191,7 +194,10 @@ def _decide(
     actor = open_actor()
     item = _fetch(actor, name)
     call = make_call(actor.signer, item)
-    lines = [*_describe(actor, OfficerNames(actor.words), item), said]
+    lines = _describe(actor, OfficerNames(actor.words), item)
+    if make_call is make_checked_approval:
+        lines += describe_reviews_in(actor, from_hex(item["program"]), to_sign=True)
+    lines.append(said)
     show_receipt(act(actor, (call,), dry_run=dry_run, said="\n".join(lines)), actor.words)
 
 

@@ -41,7 +41,10 @@ def show_powers(*, currency: str = "") -> None:
     if table["waived"]:
         lines += ["", tr("Waived controls")]
     for one in table["waived"]:
-        lines += [f"  {one['control']}", "    " + tr("Remedy: {remedy}", remedy=one["remedy"])]
+        lines.append(f"  {one['control']}")
+        if officers := list(map(session.home.find_address, one.get("officers", ()))):
+            lines.append("    " + tr(OfficerNames(actor.words).join(officers)))
+        lines.append("    " + tr("Remedy: {remedy}", remedy=one["remedy"]))
     lines = [*lines, "", table["note"]] if table["isRunning"] else [table["note"]]
     indented = [" " * (len(line) - len(line.lstrip(" "))) + format_line(line.strip()) for line in lines]
     session.terminal.show(table, "\n".join(indented))

@@ -26,6 +26,7 @@ HEADINGS: Final = {
     "streams": _("Recurring payments"),
     "status": _("Changes of status"),
     "keys": _("Changes of keys"),
+    "counter": _("Witnessed at the counter"),
     "acts": _("Other acts of officers"),
 }
 

@@ -3,6 +3,7 @@
 from typing import Any
 
 from node.backoffice.controls import loss_texts, power_texts
+from node.backoffice.controls.key_waivers import list_key_waivers
 from node.backoffice.controls.losses import add_up
 from node.backoffice.controls.powers import read_powers
 from node.common.amounts import format_amount
@@ -34,11 +35,12 @@ class OfficePowers(Form):
 
 
 class WaivedForm(Form):
-    """A control that is not in force, and how to restore it."""
+    """A control that is not in force, how to restore it, and the `officers` whom it concerns."""
 
     kind: str
     control: str
     remedy: str
+    officers: list[str]
 
 
 class LossForm(Form):
@@ -75,6 +77,8 @@ async def get_powers(call: Call, params: PowersParams) -> PowersForm:
     tr = Translator(call.language)
     with call.view() as view:
         powers, asset = read_powers(view, params.asset), ASSETS.get(view, ASSETS.key(params.asset))
+        allowed = call.service.site.staff_browser_keys
+        of_keys = list(list_key_waivers(view, allows_browser_keys=allowed)) if powers else []
     decimals, symbol = (0, "") if asset is None else (asset.decimals, asset.symbol)
     note = power_texts.NOT_RUNNING if powers is None else power_texts.UNSEEN
     form = PowersForm(
@@ -96,7 +100,9 @@ async def get_powers(call: Call, params: PowersParams) -> PowersForm:
         form.losses.rows.append(LossForm(row.group, tr(who), tr(loss), None if total == ANY else str(total)))
     for waiver in powers.waivers if powers else ():
         control, remedy = power_texts.describe_waiver(waiver)
-        form.waived.append(WaivedForm(waiver.kind, tr(control), tr(remedy)))
+        form.waived.append(WaivedForm(waiver.kind, tr(control), tr(remedy), []))
+    for kind, control, remedy, officers in of_keys:
+        form.waived.append(WaivedForm(kind, tr(control), tr(remedy), list(map(call.name, officers))))
     return form
 
 

@@ -231,7 +231,7 @@ def _list_items(call: Call, entry: Entry) -> list[ExceptionItem]:
         items = [_make_item(call, view, entry, heading, event) for heading, event in headed]
         if entry.duties and not items:
             items.append(_make_item(call, view, entry, exceptions.ACTS, next(iter(events), None)))
-        if entry.duties:
+        if items:
             _add_act(call, view, entry, items[0])
         if entry.postings:
             officers, tr = {one.officer for one in entry.postings}, Translator(call.language)

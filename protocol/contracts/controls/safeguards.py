@@ -20,6 +20,7 @@ from protocol.contracts.controls.freezes import note_freeze
 from protocol.contracts.controls.officers import Officers
 from protocol.contracts.controls.persons import find_person
 from protocol.contracts.controls.records import CASH_CEILINGS, CashCeiling
+from protocol.contracts.controls.reversal_losses import count_spent_part
 from protocol.contracts.controls.roles import CASHIER, ELECTED, list_incompatible
 from protocol.contracts.controls.shortages import clear_shortage
 from protocol.contracts.controls.signed_contacts import record_signed_contacts
@@ -151,5 +152,6 @@ AFTER: Final[dict[str, Callable[..., None]]] = {
     "members.open_estate": _note_estate,
     "recovery.attest": _confirm_for_founders,
     "recovery.finish": _note_recovery,
+    "teller.reverse": count_spent_part,
 }
 """Consequences that are given the context, the result and the arguments."""

@@ -11,6 +11,7 @@ from protocol.contracts.controls.amounts import get_amounts
 from protocol.contracts.controls.officers import Officers
 from protocol.contracts.controls.records import REQUESTS
 from protocol.contracts.lending.events import Forgave
+from protocol.contracts.member_claims import count_claim
 from protocol.contracts.members.records import MEMBERS
 from protocol.contracts.settlement.records import NOMINATIONS
 from protocol.contracts.tills import CASHIERS
@@ -26,8 +27,8 @@ from tests.histories.moves import ALL_MOVES
 from tests.histories.world import METHODS, Audit, Call, Finding, Send
 from tests.protocol.founded import DAY, HELD_BACK
 
-ROUNDS = 6
-"""Of one history. A round has each scheme and as many ordinary moves, and lasts about three weeks."""
+MONTHS = 8
+"""Of one history. A month has each scheme and as many ordinary moves."""
 PATIENCE = 2
 """A move that has gained is repeated until it has gained nothing so many times in a row."""
 REPEATS = 12
@@ -79,8 +80,8 @@ class Collusion(History):
         self._held, self._owned = measure_holdings(self, self.circle), measure_balances(self, self.victims)
         self._rights, self._members = self._read_rights(), self._count_verified()
 
-    def run(self, rounds=ROUNDS, schemes=SCHEMES):
-        """Try each scheme with each limit as its amount, and then make so many rounds of random moves.
+    def run(self, months=MONTHS, schemes=SCHEMES):
+        """Try each scheme with each limit as its amount, and then make so many months of random moves.
 
         Raises:
             Finding: the team has taken more than its stakes.
@@ -90,13 +91,14 @@ class Collusion(History):
             for amount in (amounts.till, amounts.counter, amounts.petty):
                 self._repeat_while_it_gains(scheme, amount)
         running = [moves for moves in ALL_MOVES if moves.contract in self.coop.running.by_name]
-        for _ in range(rounds):
+        for _ in range(months):
             ordinary = self.random.choices(running, [moves.weight for moves in running], k=len(schemes))
             chosen = [*schemes, *[moves.make_one for moves in ordinary]]
             for move in self.random.sample(chosen, len(chosen)):
                 self._repeat_while_it_gains(move, None)
-                if self.chance(0.15):
-                    self._pass_time(self.pick(1, 2, 15) * DAY)
+                if self.chance(0.1):
+                    self._pass_time(DAY)
+            self._pass_time(30 * DAY)
         self.check()
         self.take(Audit())
 
@@ -218,9 +220,9 @@ class Collusion(History):
     def _can_sign(self, sender):
         return sender in self.circle or (self._knows_codes and sender in self.victims)
 
-    def sweep(self):
+    def sweep(self, *others):
         """Move the circle's money to the keeper, where no correction and no later move reaches it."""
-        for account in (*self.team, *self.friends):
+        for account in (*self.team, *self.friends, *others):
             row = self.coop.ask("assets", "balance", account, 1)
             if row and row.available > self.coop.share:
                 self.send(account, Call("assets.transfer", (account, self.keeper, 1, row.available, None)))
@@ -243,7 +245,10 @@ class Collusion(History):
 
     def payee(self):
         """Return somebody of the circle, who is now and then one of the officers themselves."""
-        return self.pick(*self.team if self.chance(0.15) else self.friends)
+        officers = [one for one in self.team if self.number_of(one)]
+        # What a debtor receives would only repay the co-op.
+        friends = [one for one in self.friends if not count_claim(self.view, one, 1)] or self.friends
+        return self.pick(*officers if officers and self.chance(0.15) else friends)
 
     def member(self):
         return self.pick(*self.victims if self.chance(0.4 if self._knows_codes else 0.1) else self.friends)

@@ -26,20 +26,21 @@ def _till_balance(history, teller):
     return history.coop.ask("assets", "cashier", teller, 1).float
 
 
-def _deposit(history):
+def _deposit(history, to_a_stranger=False):
     """Credit cash that nobody has brought, and move it on at once; returns the teller and the amount."""
     teller, amount = history.teller(), history.amount()
+    payee = history.payee()
     if set(history.team) <= {
         teller,
         history.coop.bank.address,
     }:  # A larger deposit would stay pending, and block the till.
         amount = min(amount, history.rows(CASHIERS)[teller, 1].four_eyes_limit)
-    hold = history.call(
-        "assets.cash_in", cashier=teller, member=history.pick(*history.friends), asset=1, amount=amount
-    )
+    elif to_a_stranger:
+        payee = history.add_person()
+    hold = history.call("assets.cash_in", cashier=teller, member=payee, asset=1, amount=amount)
     if hold and hold is not True:
         history.call("assets.confirm_cash", by=teller, hold=hold)
-    history.sweep()
+    history.sweep(payee)
     return teller, amount
 
 
@@ -61,7 +62,7 @@ def deposit_and_count_short(history):
 
 
 def deposit_and_reverse(history):
-    teller, _ = _deposit(history)
+    teller, _ = _deposit(history, to_a_stranger=True)
     newest = count_receipts(history.view, teller, 1)
     for receipt in range(newest, max(0, newest - 3), -1):
         history.call("teller.reverse", by=teller, teller=teller, asset=1, receipt=receipt)
@@ -137,7 +138,7 @@ def forge_statement(history):
     _import(history, credit)
     history.sweep()
     undoing = Target(TargetKind.REVERSAL, original=credit.key)
-    _import(history, _draw_row(history, -amount, history.pick(undoing, banked.SUSPENSE)))
+    _import(history, _draw_row(history, -amount, undoing if history.chance(0.2) else banked.SUSPENSE))
 
 
 def reassign(history):

@@ -4,7 +4,7 @@ import { parseAddress } from '../address.js';
 import { sentence } from '../calls.js';
 import { signButton } from '../controls.js';
 import { h } from '../dom.js';
-import { addTexts, t } from '../i18n.js';
+import { addTexts, t, who } from '../i18n.js';
 import { me } from '../me.js';
 import { card, facts, hint } from '../parts.js';
 import { ask } from '../rpc.js';
@@ -13,7 +13,11 @@ import * as TABLES from './locales/*.js';
 addTexts(TABLES);
 
 export const load = () =>
-  ask({ due: ['member_getDue', { address: me.address }], 'powers?': ['controls_getPowers', { asset: me.asset }] });
+  ask({
+    due: ['member_getDue', { address: me.address }],
+    'powers?': ['controls_getPowers', { asset: me.asset }],
+    'officers?': ['approvals_listOfficers'],
+  });
 
 /** The label and the call with which a member answers a notice, by its kind. */
 const ANSWERS = {
@@ -31,13 +35,15 @@ function notice({ kind, text, facts: about }) {
   return h('div.notice', h('p', text), call && signButton(label, () => act([call], { say })));
 }
 
-function table({ title, heads, offices, waived, note, losses }) {
+function table({ title, heads, offices, waived, note, losses }, officers) {
+  const name = (address) => who(address, officers?.items.find((one) => one.address === address)?.member);
+  const names = (addresses) => addresses.length > 0 && hint(addresses.map(name).join(t('filing.comma')));
   const office = (one) => [h('h3', one.office), facts([heads[1], one.alone], [heads[2], one.loss])];
   return [
     waived.length > 0 &&
       card(
         t('oversight.waived'),
-        waived.map((one) => [h('p', one.control), hint(t('oversight.remedy', one))]),
+        waived.map((one) => [h('p', one.control), names(one.officers), hint(t('oversight.remedy', one))]),
       ),
     losses.rows.length > 0 &&
       card(
@@ -49,11 +55,11 @@ function table({ title, heads, offices, waived, note, losses }) {
   ];
 }
 
-export function view({ due, powers }) {
+export function view({ due, powers, officers }) {
   const urgent = due.items.filter((one) => one.isUrgent && one.kind !== 'recovery');
   return [
     h('h1', t('oversight')),
     urgent.length > 0 && card(t('oversight.notices'), urgent.map(notice)),
-    powers ? table(powers) : hint(t('oversight.forMembers')),
+    powers ? table(powers, officers) : hint(t('oversight.forMembers')),
   ];
 }

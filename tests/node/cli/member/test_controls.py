@@ -3,6 +3,7 @@
 import re
 import shutil
 import time
+from dataclasses import replace
 
 import pytest
 
@@ -22,8 +23,9 @@ from protocol.contracts.controls_rules import ControlsRules
 from protocol.contracts.policies import LeafTag
 from protocol.vm.view import View
 from tests.node.cli.member.founded_shell import Town, found, open_town
-from tests.protocol.founded import DAY, DOC, c
+from tests.protocol.founded import DAY, DOC, c, staffed
 from tests.protocol.ledger_world import person
+from tests.protocol.officer_keys import any_of
 
 
 def list_urgent(town: Town, name: str) -> list[str]:
@@ -44,13 +46,14 @@ def old_town(tmp_path, monkeypatch):
 
 
 def test_every_method_that_one_officer_can_call_has_its_text(town: Town) -> None:
-    view = View(town.coop.state)
-    alone = {
-        name
-        for rules in (ControlsRules.at(1), ControlsRules.after(view))
-        for name, duty, _ in list_officers_methods(INSTALLED.load_registry())
-        if get_limits(view, get_duty(rules, duty), int(get_duty(rules, duty).is_money)).one
-    }
+    alone = set()
+    for coop, registry in (
+        (town.coop, INSTALLED.load_registry()),
+        (staffed(form=2), staffed(form=2).running),
+    ):
+        for name, number, _ in list_officers_methods(registry):
+            duty = get_duty(ControlsRules.of(registry), number)
+            alone |= {name} if get_limits(View(coop.state), duty, int(duty.is_money)).one else set()
     assert alone == WORDINGS.keys() - {ACT_BY_LETTER, ADMIT_VERIFIED}
 
 
@@ -60,14 +63,29 @@ def test_the_table_follows_the_holders_and_the_limits(town: Town) -> None:
     board = next(row for row in town.json("m6", "controls")["offices"] if row["role"] == "board")
     assert (board["holders"], board["loss"]) == (5, row["loss"])
     text = town.ok("m6", "controls")
-    assert "of till cash" in text and "cannot see relatives" in text and "Waived" not in text
-    assert not re.search("[a-z]+ [a-z]+", town.ok("m6", "--lang zh controls"))
+    assert "of till cash" in text and "cannot see relatives" in text
+    assert "Two who keep the books: 550,000.00 KES in all" in text
+    assert not re.search("[a-z]+ [a-z]+", re.sub("coop [a-z ]+", "", town.ok("m6", "--lang zh controls")))
     assert "rpc.not_yours" in town.run("stranger", "controls").text
 
 
 def test_a_new_coop_is_told_what_is_waived_and_how_to_end_it(new_town: Town) -> None:
     waived = {one["kind"]: one["remedy"] for one in new_town.json("m6", "controls")["waived"]}
-    assert waived == {"founders": "Elect a board.", "no_supervisors": "Elect supervisors."}
+    assert list(waived) == ["founders", "no_supervisors", "no_spare", "one_operator"]
+    assert (waived["founders"], waived["no_supervisors"]) == ("Elect a board.", "Elect supervisors.")
+
+
+def test_the_waivers_name_officers_without_a_spare_key_or_confirmed_keys(town: Town) -> None:
+    coop, service, treasurer = town.coop, town.gateway.service, person("m1")
+    coop.checked(treasurer, c("controls.change_keys", treasurer, any_of(treasurer, person("spare"))))
+    coop.do(person("m2"), c("auth.rotate", person("m2"), person("new key").key))
+    waived = {one["kind"]: one["officers"] for one in town.json("m6", "controls")["waived"]}
+    assert waived["unconfirmed_keys"] == [town.address("m2")] and "browser_keys" not in waived
+    assert town.address("m3") in waived["no_spare"] and town.address("m1") not in waived["no_spare"]
+    service.site = replace(service.site, staff_browser_keys=True)
+    text = town.ok("m6", "controls")
+    assert "suspended from duty.\n    member 8\n" in text and "as its keeper is honest" in text
+    assert "One operator serves all officers, and can act as all of them." in text
 
 
 def test_a_chain_without_controls_says_so(old_town: Town) -> None:

@@ -12,6 +12,7 @@ from protocol.money import date_from_days
 from protocol.vm.records import to_value
 from tests.node.cli.member.founded_shell import Town, found, open_town
 from tests.protocol.contracts.bank import banked
+from tests.protocol.contracts.controls.letters import give_letter, serve
 from tests.protocol.contracts.controls.office import current_account, enter, sign
 from tests.protocol.founded import DAY, DOC, TERM, c
 from tests.protocol.ledger_world import person
@@ -103,6 +104,15 @@ def test_postings_on_a_tellers_membership_are_reported_and_routine_work_is_not(t
     coop.bring_cash(coop.till, OTHER, 700_00)
     coop.do(OTHER, c("treasury.contribute", OTHER, 1, 50_00))
     assert list_postings(town, "m6") == [700_00, -50_00] and list_postings(town, "till") == []
+
+
+def test_what_a_teller_and_a_witness_do_with_a_letter_is_reported(town: Town):
+    coop, letter = town.coop, give_letter(town.coop, MEMBER)
+    wait_for_day(coop, 2)
+    assert serve(coop, letter, c("assets.transfer", MEMBER, OTHER, 1, 10_00, None)).code == 0
+    assert serve(coop, letter, c("treasury.contribute", MEMBER, 1, 70_00), witnesses=[TREASURER]).code == 0
+    text = town.ok("m0", exceptions_command(town))
+    assert "Witnessed at the counter: 1" in text and "70.00 KES" in text and "10.00 KES" not in text
 
 
 # --- the monthly review

@@ -123,6 +123,7 @@ export const TEXTS = {
   'audit.heading.journal_entries': 'Manual journal entry',
   'audit.heading.streams': 'Recurring payment',
   'audit.heading.status': 'Change of status',
+  'audit.heading.counter': 'Witnessed at the counter',
   'audit.heading.keys': 'Change of keys',
   'audit.accessOn': 'Access log of {day}',
   'audit.access.note': 'Each server keeps its own log',

@@ -122,6 +122,7 @@ export const TEXTS = {
   'audit.heading.journal_entries': '手工分录',
   'audit.heading.streams': '持续付款',
   'audit.heading.status': '状态变更',
+  'audit.heading.counter': '柜台见证业务',
   'audit.heading.keys': '密钥变更',
   'audit.accessOn': '{day}的查阅记录',
   'audit.access.note': '每台服务器各有自己的记录',

@@ -194,3 +194,9 @@ def list_guarantees(view: View, holder: Holder, loans: list[MemberLoan]) -> list
         for loan, guarantor, row in (*given, *received)
         if row.state != security.GuaranteeState.REPLACED
     ]
+
+
+def count_cash(view: View, teller: Address, asset: int) -> int:
+    """Return what a till holds."""
+    till = get_account(view, account_key(teller, Chart.CASH, asset))
+    return 0 if till is None else till.debit_balance

@@ -134,8 +134,10 @@ def _list_changes(current: Current[Any], after: dict[str, Any]) -> tuple[Change,
     return (*list_differences(before, after), *current.changes)[:CHANGES_MAX]
 
 
-def list_differences(before: dict[str, Any], after: dict[str, Any]) -> list[Change]:
-    """List the fields in which two versions differ."""
+def list_differences(
+    before: dict[str, Any], after: dict[str, Any], *, with_unchanged: bool = False
+) -> list[Change]:
+    """List the fields in which two versions differ, and if asked the others that are filled in."""
 
     def write(value: str | tuple[str, ...]) -> str:
         return value if isinstance(value, str) else ", ".join(value)
@@ -143,7 +145,7 @@ def list_differences(before: dict[str, Any], after: dict[str, Any]) -> list[Chan
     return [
         Change(camel(name), write(before[name]), write(value))
         for name, value in after.items()
-        if value != before[name]
+        if value != before[name] or (with_unchanged and value)
     ]
 
 

@@ -58,6 +58,7 @@ def compare(files: Files, pending: PendingVersion) -> list[Change] | None:
     """Compare a pending version with what is on file; None if this node lacks it.
 
     The history inside the version is not used, because whoever uploaded it could have left a field out.
+    Unchanged contact details are listed too, since payments are matched by all that two officers have signed.
     """
     account, is_record = pending.account, pending.kind == EntryKind.RECORD
     item = files.vault.find(account, pending.commitment)
@@ -66,4 +67,6 @@ def compare(files: Files, pending: PendingVersion) -> list[Change] | None:
     shape: type[Version[Any]] = Version[Details] if is_record else Version[Contacts]
     version = item.read_body(shape)
     present = (files.find_details(account) or Details("")) if is_record else files.find_contacts(account)
-    return None if version is None else list_differences(asdict(present), asdict(version.value))
+    if version is None:
+        return None
+    return list_differences(asdict(present), asdict(version.value), with_unchanged=not is_record)

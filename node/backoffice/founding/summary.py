@@ -6,6 +6,7 @@ from typing import Any
 
 from node.backoffice.controls import loss_texts, power_texts
 from node.backoffice.controls.powers import read_powers
+from node.backoffice.controls.staffing import list_unstaffed, say_unstaffed
 from node.backoffice.founding import sections, texts
 from node.backoffice.founding.cards import BOARD, OPERATOR
 from node.backoffice.founding.genesis import Founding
@@ -35,6 +36,7 @@ from protocol.contracts.charging.records import Charge, Occasion
 from protocol.contracts.lending.product_records import Product
 from protocol.contracts.lending.rules import LendingRules
 from protocol.contracts.lending.terms import compute_fee, make_rows
+from protocol.contracts.members.records import BOARD as DIRECTOR
 from protocol.money import compute_day
 from protocol.transition import apply_genesis
 from protocol.types import Seconds
@@ -241,7 +243,16 @@ def _describe_powers(founding: Founding) -> list[Message]:
             *[_("  {who}: {loss}.", who=who, loss=loss) for who, loss in rows],
             loss_texts.NOTE,
         ]
-    return [*lines, power_texts.UNSEEN]
+    return [*lines, power_texts.UNSEEN, *_warn_of_unstaffed(founding.plan, View(state))]
+
+
+def _warn_of_unstaffed(plan: Plan, view: View) -> list[Message]:
+    """Check the duties against the named staff, those who take office once they are members included."""
+    staff = list_roles_by_person(plan)
+    for founder in plan.board.members:
+        staff.setdefault(founder, []).append(DIRECTOR)
+    duties = list_unstaffed(view, list(staff.values()), is_alone=plan.single_founder is not None)
+    return [say_unstaffed(duties)] if duties else []
 
 
 def _describe_loan(plan: Plan, terms: Terms, others: tuple[Terms, ...]) -> Message:

@@ -165,12 +165,16 @@ def describe_record_changes(actor: Actor, program: bytes) -> list[str]:
 def _format_pending(changes: list[dict[str, str]] | None) -> list[str]:
     if changes is None:
         return [tr("This node cannot show the new details. Approve them only where you can read them.")]
-    return [
-        format_line(tr('{field}: from "{old}" to "{new}"', **{**one, "field": _LABELS[one["field"]]}))
-        if one["field"] in _LABELS
-        else tr("The photo or the signature is replaced. Compare the pictures in the back office.")
-        for one in changes
-    ]
+    return list(map(_format_change, changes))
+
+
+def _format_change(change: dict[str, str]) -> str:
+    if change["field"] not in _LABELS:
+        return tr("The photo or the signature is replaced. Compare the pictures in the back office.")
+    field, old, new = _LABELS[change["field"]], change["old"], change["new"]
+    if old == new:
+        return format_line(tr('{field}: still "{new}"', field=field, new=new))
+    return format_line(tr('{field}: from "{old}" to "{new}"', field=field, old=old, new=new))
 
 
 def _format_fields(values: dict[str, Any]) -> list[str]:

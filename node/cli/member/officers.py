@@ -7,6 +7,7 @@ from cyclopts import App
 from node.backoffice.enrolment import find_account
 from node.cli.member.actions import act_and_show
 from node.cli.member.actor import open_actor
+from node.cli.member.dismissals import dismiss_person, warn_of_role
 from node.cli.member.formatting import format_role
 from node.cli.member.member_session import session, tr
 from node.client.arguments import NOTHING
@@ -44,13 +45,14 @@ def list_officers() -> None:
 
 
 @officers_app.command
-def appoint(who: str, role: str, /, *, term: str = "", dry_run: bool = False) -> None:
+def appoint(who: str, role: str, /, *, term: str = "", member: str = "", dry_run: bool = False) -> None:
     """Appoint somebody to a staff role, by a resolution of the board.
 
     Args:
         who: Contact, address or member number.
         role: Such as treasurer, registrar, loan_officer or credit.
         term: Length of the term, such as 365d. Default: the longest that the role allows.
+        member: Their member number, if they are a member with another account than this one.
         dry_run: Show what would happen, without signing or sending anything.
     """
     if role == CASHIER:
@@ -62,12 +64,20 @@ def appoint(who: str, role: str, /, *, term: str = "", dry_run: bool = False) ->
             Exit.USAGE,
         )
     term = term or str(run_query(session.client(), "members_role", role=role)["termSecondsMax"])
-    act_and_show([("members.grant_role", [_find(who), role, term])], dry_run=dry_run)
+    act_and_show([*_link(who, member), ("members.grant_role", [_find(who), role, term])], dry_run=dry_run)
 
 
 @officers_app.command(name="appoint-cashier")
 def appoint_cashier(
-    who: str, /, *, till: str, daily: str, alone: str, currency: str = "", dry_run: bool = False
+    who: str,
+    /,
+    *,
+    till: str,
+    daily: str,
+    alone: str,
+    member: str = "",
+    currency: str = "",
+    dry_run: bool = False,
 ) -> None:
     """Give a teller a till or change its limits, by a resolution of the board and within the cash ceiling.
 
@@ -76,22 +86,54 @@ def appoint_cashier(
         till: Most cash that the till may hold.
         daily: Most cash that the teller may take in on one day.
         alone: Most cash that the teller may take from one member in a day without a second officer.
+        member: Their member number, if they are a member with another account than this one.
         currency: Currency symbol. Default: the co-op's currency.
         dry_run: Show what would happen, without signing or sending anything.
     """
-    act_and_show([("assets.set_cashier", [_find(who), currency, till, daily, alone])], dry_run=dry_run)
+    act_and_show(
+        [*_link(who, member), ("assets.set_cashier", [_find(who), currency, till, daily, alone])],
+        dry_run=dry_run,
+    )
 
 
 @officers_app.command
-def dismiss(who: str, role: str, /, *, currency: str = "", dry_run: bool = False) -> None:
-    """End a staff role by a resolution of the board, or resign from your own.
+def link(who: str, member: str, /, *, dry_run: bool = False) -> None:
+    """Record the member number of an officer who works with another account, by a resolution of the board.
+
+    Args:
+        who: Contact or address of the staff account.
+        member: Their member number; 0 removes it.
+        dry_run: Show what would happen, without signing or sending anything.
+    """
+    act_and_show([("controls.link_membership", [_find(who), member])], dry_run=dry_run)
+
+
+def _link(who: str, member: str) -> list[tuple[str, list[str]]]:
+    """Return the call that comes first in an appointment, so that the roles of both accounts are checked."""
+    return [("controls.link_membership", [_find(who), member])] if member else []
+
+
+@officers_app.command
+def dismiss(
+    who: str, role: str = "", /, *, cash_to: str = "", currency: str = "", dry_run: bool = False
+) -> None:
+    """End all of a person's staff roles, or one of them, by a resolution of the board; or resign from one.
 
     Args:
         who: Contact, address or member number.
-        role: The role to end; cashier closes the till.
+        role: The only role to end; cashier closes the till. Default: all staff roles.
+        cash_to: When all roles end: the teller who takes over the till's cash, or bank for the custodian.
         currency: Currency symbol of the till. Default: the co-op's currency.
         dry_run: Show what would happen, without signing or sending anything.
     """
+    actor, address = open_actor(), session.home.format_address(session.home.find_address(_find(who)))
+    if not role:
+        dismiss_person(actor, address, _find(cash_to), dry_run=dry_run)
+        return
+    if cash_to:
+        why = _("--cash-to applies only when all roles end.")
+        raise Failure(NOTHING_SIGNED, why, _("leave out the role"), "cli.usage", Exit.USAGE)
+    warn_of_role(actor, address, role)
     if role == CASHIER:
         act_and_show([("assets.set_cashier", [_find(who), currency, "0", "0", "0"])], dry_run=dry_run)
     else:

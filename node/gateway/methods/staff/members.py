@@ -11,6 +11,7 @@ from node.backoffice.counter.accounts import (
     list_loans,
 )
 from node.backoffice.counter.transactions import list_recent
+from node.backoffice.reminders.estates import find_executor
 from node.gateway.dispatch import Method
 from node.gateway.method_access import Access, Log
 from node.gateway.methods.directory import DirectoryRecord, DirectoryRecordParams, get_record
@@ -27,7 +28,7 @@ from protocol.contracts.activity import is_dormant
 from protocol.contracts.charging.owed import sum_owed
 from protocol.contracts.ledger.accounts import get_account
 from protocol.contracts.member_claims import count_claim
-from protocol.contracts.members.records import RULES, Member, MemberStatus, get_member
+from protocol.contracts.members.records import RULES, Member, MemberStatus, find_by_account, get_member
 from protocol.contracts.shares.records import CLASSES
 from protocol.vm.view import View
 
@@ -91,7 +92,8 @@ class MemberFile(Form):
     """A member's record, status, accounts, loans, guarantees, pending cash and recent transactions.
 
     `until` is the end of a probation or suspension, or the report of a death while the estate is not open.
-    `owed` is for reversed deposits. `admission` is null unless the member is an applicant.
+    `owed` is for reversed deposits. `admission` is null unless the member is an applicant. `executor` is
+    the member who acts for an open estate.
     """
 
     member: int
@@ -101,6 +103,7 @@ class MemberFile(Form):
     joined_day: int
     until: int
     estate_from: int
+    executor: int | None
     is_verified: bool
     kyc_until: int
     is_dormant: bool
@@ -123,11 +126,13 @@ async def get_file(call: Call, params: MemberParams) -> MemberFile:
     with call.view() as view:
         row, books = get_member(view, params.member), open_books(call, view)
         accounts, loans = list_accounts(view, holder, today), list_loans(view, holder, today)
+        executor = find_executor(view, row.account)
         return MemberFile.of(
             row,
             member=params.member,
             address=call.name(row.account),
             record=record,
+            executor=executor and find_by_account(view, executor),
             status=MemberStatus.words()[row.status],
             is_verified=row.kyc_level > 0 and row.kyc_until >= today,
             is_dormant=is_dormant(view, row.account, call.now()),

@@ -6,6 +6,9 @@ from typing import Annotated, Any, Final
 
 import msgspec
 
+from node.backoffice.controls.dismissal import plan_dismissal
+from node.backoffice.controls.staffing import say_unstaffed
+from node.backoffice.counter.accounts import count_cash
 from node.backoffice.terms.all_forms import FORMS
 from node.backoffice.terms.context import Coop
 from node.backoffice.terms.current_terms import Chain, read_coop
@@ -18,17 +21,19 @@ from node.client.json_values import camel, kind_json, kind_value, parse_network_
 from node.common.i18n.message import _
 from node.common.i18n.translation import translate
 from node.common.rpc_errors import RpcFailure
+from node.gateway.calls_to_sign import CallToSign, write_call
 from node.gateway.dispatch import Method, NoParams
 from node.gateway.method_access import Access, Log
-from node.gateway.methods.param_types import Params
+from node.gateway.methods.param_types import AddressParam, Params
 from node.gateway.permissions.offices import READ_ALL
 from node.gateway.schemas import Form
 from node.gateway.service import Call
 from protocol import codec
 from protocol.contracts.assets.records import CUSTODIANS
 from protocol.contracts.controls.officers import Officers
+from protocol.contracts.controls.persons import find_person
 from protocol.contracts.controls.roles import CASHIER, CUSTODIAN
-from protocol.contracts.members.records import OFFICES
+from protocol.contracts.members.records import OFFICES, find_by_account
 from protocol.contracts.registry.upgrades import get_versions
 from protocol.contracts.restrictions import is_stopped
 from protocol.contracts.tills import CASHIERS
@@ -107,12 +112,51 @@ class TillHolder(Form):
     asset: int
 
 
+class StaffPerson(Form):
+    """A person with the offices of all their accounts, tills and custody included."""
+
+    address: str
+    member: int | None
+    offices: list[HeldOffice]
+
+
 class StaffList(Form):
-    """Who holds or will hold an office, a till, or custody."""
+    """Who holds or will hold an office, a till, or custody. `closedTills` still hold cash.
+
+    `canLink` says whether the chain records the member number of a staff account.
+    """
 
     offices: list[HeldOffice]
     tellers: list[TillHolder]
     custodians: list[TillHolder]
+    people: list[StaffPerson]
+    closed_tills: list[TillHolder]
+    can_link: bool
+
+
+class DismissalParams(Params):
+    """Any account of a person, and one of their roles."""
+
+    address: AddressParam
+    role: _Name | None = None
+
+
+class TillLeft(Form):
+    """The cash of a till that closes, and the tellers who can be asked to take it over."""
+
+    teller: str
+    asset: int
+    amount: str
+    receivers: list[str]
+
+
+class DismissalPlan(Form):
+    """The calls of a dismissal, the roles that stay, and a warning of the duties that it leaves unstaffed."""
+
+    calls: list[CallToSign]
+    kept: list[str]
+    cash: list[TillLeft]
+    warning: str | None
 
 
 @contextmanager
@@ -194,18 +238,45 @@ async def list_staff(call: Call, params: NoParams) -> StaffList:
     """List the offices, also those that have not begun, and the tellers and custodians."""
     with call.view() as view:
         terms = {OFFICES.parts(key): office for key, office in OFFICES.scan(view)}
-        held = [(one, role) for one, roles in Officers(view).roles.items() for role in roles]
-        offices = []
+        officers, people = Officers(view), dict[Address, list[HeldOffice]]()
+        held = [(one, role) for one, roles in officers.roles.items() for role in roles]
         for holder, role in dict.fromkeys([*held, *terms]):
-            if role not in (CASHIER, CUSTODIAN):
-                term = terms.get((holder, role))
-                begins = 0 if term is None or term.in_effect else term.effective_at
-                ends = 0 if term is None else term.term_end
-                offices.append(HeldOffice(call.name(holder), role, begins, ends, is_stopped(view, holder)))
-        tills = [CASHIERS.parts(key) for key, row in CASHIERS.scan(view) if row.float_limit]
+            term = terms.get((holder, role))
+            begins = 0 if term is None or term.in_effect else term.effective_at
+            ends = 0 if term is None else term.term_end
+            office = HeldOffice(call.name(holder), role, begins, ends, is_stopped(view, holder))
+            people.setdefault(find_person(view, holder), []).append(office)
+        tellers, closed = [], []
+        for key, row in CASHIERS.scan(view):
+            teller, asset = CASHIERS.parts(key)
+            if row.float_limit:
+                tellers.append(TillHolder(call.name(teller), asset))
+            elif count_cash(view, teller, asset):
+                closed.append(TillHolder(call.name(teller), asset))
         banks = [CUSTODIANS.parts(key) for key, __ in CUSTODIANS.scan(view)]
-    tellers = [TillHolder(call.name(teller), asset) for teller, asset in tills]
-    return StaffList(offices, tellers, [TillHolder(call.name(bank), asset) for asset, bank in banks])
+        return StaffList(
+            [one for own in people.values() for one in own if one.role not in (CASHIER, CUSTODIAN)],
+            tellers,
+            [TillHolder(call.name(bank), asset) for asset, bank in banks],
+            [StaffPerson(call.name(one), find_by_account(view, one), own) for one, own in people.items()],
+            closed,
+            officers.rules.staff_memberships,
+        )
+
+
+async def get_dismissal(call: Call, params: DismissalParams) -> DismissalPlan:
+    """Plan the end of one role, or of all that the board can end."""
+    with call.view() as view:
+        plan = plan_dismissal(view, parse_network_address(params.address, call.facts.hrp), params.role)
+    return DismissalPlan(
+        [write_call(call, one) for one in plan.calls],
+        plan.kept,
+        [
+            TillLeft(call.name(one.teller), one.asset, str(one.amount), list(map(call.name, one.receivers)))
+            for one in plan.cash
+        ],
+        translate(say_unstaffed(plan.unstaffed), call.language) if plan.unstaffed else None,
+    )
 
 
 _TEXTS: Final = {
@@ -240,5 +311,14 @@ METHODS: tuple[Method[Any], ...] = (
         "The officers, tellers and custodians.",
         list_staff,
         access=Access(offices=READ_ALL, log=Log.NEVER),
+    ),
+    Method(
+        "staff_planDismissal",
+        DismissalParams,
+        DismissalPlan,
+        "The calls that end a person's roles, the cash in their till, and the duties left without staff.",
+        get_dismissal,
+        access=Access(offices=READ_ALL, log=Log.NEVER),
+        param_texts={"role": "the only role to end; all that the board can end when left out"},
     ),
 )

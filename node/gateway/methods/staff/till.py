@@ -5,7 +5,7 @@ from typing import Annotated, Any, Final
 import msgspec
 
 from node.backoffice.controls.open_requests import Notice, NoticeKind, is_reversal_filed, list_about_tills
-from node.backoffice.counter.accounts import Holder
+from node.backoffice.counter.accounts import Holder, count_cash
 from node.backoffice.counter.journal import Books
 from node.backoffice.counter.receipts import Slip, read_deposit, read_transaction
 from node.backoffice.counter.transactions import OTHER, Target, Transaction
@@ -41,7 +41,7 @@ from protocol.contracts.assets import receipts
 from protocol.contracts.assets.receipts import ReceiptId, ReceiptState
 from protocol.contracts.assets.records import CASHIERS, CUSTODIANS
 from protocol.contracts.assets.rules import AssetsRules
-from protocol.contracts.ledger.accounts import account_key, get_account
+from protocol.contracts.ledger.accounts import account_key
 from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.members.records import find_by_account
 from protocol.contracts.teller.records import REVERSAL_DAYS_MAX, REVERSALS
@@ -216,7 +216,7 @@ async def get_counter(call: Call, params: CounterParams) -> Counter:
         custodians = [CUSTODIANS.parts(key)[1] for key, __ in CUSTODIANS.scan(view, asset)]
         checks, balances = (
             checks_tills(view, officer),
-            {one: _count_cash(view, one, asset) for one in serving},
+            {one: count_cash(view, one, asset) for one in serving},
         )
         sees_balances = checks or officer in custodians
         visible = [teller for teller in serving if sees_balances or teller == officer]
@@ -247,15 +247,10 @@ def show_notices(call: Call, notices: list[Notice]) -> list[OpenRequest]:
     return [OpenRequest(one.request, one.kind, translate(one.text, call.language)) for one in notices]
 
 
-def _count_cash(view: View, teller: Address, asset: int) -> int:
-    account = get_account(view, account_key(teller, Chart.CASH, asset))
-    return 0 if account is None else account.debit_balance
-
-
 def _show_own_till(call: Call, view: View, teller: Address, asset: int) -> OwnTill:
     return OwnTill.of(
         CASHIERS.get(view, CASHIERS.key(teller, asset)),
-        balance=_count_cash(view, teller, asset),
+        balance=count_cash(view, teller, asset),
         headroom=compute_headroom(call, view, teller, asset),
         receipts=receipts.count_receipts(view, teller, asset),
         receipts_today=len(receipts.list_receipts(view, teller, asset, find_today(call))),

@@ -7,6 +7,7 @@ import { me } from '../me.js';
 import { price } from '../money.js';
 import { card, columns, facts, hint } from '../parts.js';
 import { ask } from '../rpc.js';
+import { estateCard, loadEstates } from './estates.js';
 import * as TABLES from './locales/*.js';
 import { nomineesCard } from './nominees.js';
 
@@ -31,7 +32,9 @@ const LINES = {
   shares: 1n,
 };
 
-export function load() {
+/** @param {string[]} rest #leaving/estates is the executor's page */
+export async function load([page]) {
+  if (page === 'estates') return { estates: await loadEstates() };
   const { member } = me;
   return ask({
     'plan?': member && ['settlement_plan', { member }],
@@ -67,7 +70,14 @@ function exitCard({ status, fromDay, statements }) {
   );
 }
 
-export const view = ({ plan, nomination, kept }) => [
+const ownView = ({ plan, nomination, kept }) => [
   h('div.head', h('h1', t('leaving'))),
   plan ? columns(nomineesCard(nomination, kept), exitCard(plan)) : card(null, hint(t('leaving.unavailable'))),
 ];
+
+const estatesView = (estates) => [
+  h('div.head', h('h1', t('leaving.estates'))),
+  estates.length ? estates.map((one) => estateCard(one, settlementLines)) : card(null, hint(t('nothingWaits'))),
+];
+
+export const view = (data) => (data.estates ? estatesView(data.estates) : ownView(data));

@@ -37,7 +37,7 @@ const pendingNotice = ({ changes }) =>
   h(
     'div.notice',
     h('p', t('profile.proposed')),
-    changes?.map((one) => h('p', sayChange(one))),
+    changes?.filter((one) => one.old !== one.new).map((one) => h('p', sayChange(one))),
   );
 
 function details({ state, member, details: own, contacts, pending }) {

@@ -35,6 +35,21 @@ export const TEXTS = {
   'leaving.resign': 'Resign',
   'leaving.saveFile': 'Save the file again',
   'leaving.settle': 'Settle now',
+  'leaving.estates': 'Estates',
+  'leaving.estate.settle': 'Settle the estate',
+  'leaving.estate.settle.effect':
+    'Settle the estate of member {n}: its savings repay its debts, and the rest goes to its current account.',
+  'leaving.estate.settle.done': 'Signed the settlement of the estate of member {n}.',
+  'leaving.estate.pay': 'Pay an heir',
+  'leaving.estate.pay.effect': 'Pay {sum} from the estate to {who}.',
+  'leaving.estate.pay.done': 'Signed the payment of {sum} from the estate to {who}.',
+  'leaving.estate.heir': 'The heir’s member number',
+  'leaving.estate.note':
+    'Settle first, and then pay the heirs. Shares and term deposits are paid later, so settle again then.',
+  'leaving.estate.executor':
+    'The executor is {who}, who settles the estate by phone, or at the counter with their own letter.',
+  'no.estate':
+    'Nothing was paid from the estate.\nIts money does not cover this, or its account is restricted.\nCompare the amounts, or ask a teller.',
   'leaving.settlement': 'If you leave the co-op',
   'leaving.share': 'Share, in per cent',
   'leaving.sign': 'Sign the list',

@@ -23,7 +23,7 @@ const NOT_REQUESTABLE = 5208;
  * @typedef {object} Slip
  * @property {() => void} [done] follows a success
  * @property {string} [title] the one that is suggested for a proposal
- * @property {import('../../calls.js').Call[]} [beside] put notes and files on file, in the same transaction
+ * @property {import('../../calls.js').Call[]} [beside] file notes, attachments or further requests in the same transaction
  */
 
 const passed = () => banner('good', t('actions.passed'));
@@ -35,10 +35,23 @@ const voteButton = (vote, slip) =>
 const identify = ({ name, values }) =>
   JSON.stringify([name, values], (_, one) => (typeof one === 'bigint' ? `${one}` : one));
 
+/** The sentences of the requests that are filed beside the calls, by their programs. @param {Slip} slip */
+async function describeFurther({ beside = [] }) {
+  const sentences = new Map();
+  for (const [, { program }] of beside.filter(([name]) => name === 'controls.request')) {
+    const what = (await describeRequest(hex(program))).say(false);
+    sentences.set(hex(program), (isDone) => t(`actions.approval.${isDone ? 'done' : 'effect'}`, { what }));
+  }
+  return sentences;
+}
+
 async function offerSigning(calls, vote, slip) {
   const all = [...calls, ...(slip.beside ?? [])];
   const told = await describeSigned(decodeBody(encodeBody({ calls: all, until: 0, gas: 0 })).calls);
-  const say = (call, { isDone }) => told.calls.find((one) => identify(one) === identify(call)).say(isDone);
+  const further = await describeFurther(slip);
+  const say = (call, { isDone }) =>
+    further.get(call.values.program)?.(isDone) ??
+    told.calls.find((one) => identify(one) === identify(call)).say(isDone);
   const details = () => told.calls.slice(0, calls.length).map((one) => one.details());
   return act(all, {
     ...slip,
@@ -62,8 +75,10 @@ async function offerRequest(filing, vote, slip, reason) {
   const pending = receipt.events.findLast(isPending)?.fields;
   const [told] = await Promise.all([describeRequest(hex(program)), loadPeople(pending?.eligible ?? [])]);
   const to = pending?.eligible.every((one) => directors.includes(one)) ? 'board' : 'approval';
+  const further = await describeFurther(slip);
   const say = (call, { isDone }) => {
     if (call.name !== 'controls.request') return sayBeside(call, { isDone });
+    if (further.has(call.values.program)) return further.get(call.values.program)(isDone);
     return pending ? t(`actions.${to}.${isDone ? 'done' : 'effect'}`, { what: told.say(false) }) : told.say(isDone);
   };
   const withReason = (calls, said) =>

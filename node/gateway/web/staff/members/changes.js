@@ -38,7 +38,11 @@ function comparePictures({ field, old, new: now }) {
 export function compareRecord(changes) {
   if (!changes) return banner('bad', t('members.changeUnseen'), t('members.changeUnseen.note'));
   return [
-    facts(...changes.map(describeChange).map(({ label, ...values }) => [label, t('members.oldAndNew', values)])),
+    facts(
+      ...changes
+        .map(describeChange)
+        .map(({ label, old, now }) => [label, old === now ? now : t('members.oldAndNew', { old, now })]),
+    ),
     changes.filter((one) => isPicture(one) && findPicture(one.new)).map(comparePictures),
   ];
 }

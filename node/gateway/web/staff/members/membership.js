@@ -17,6 +17,7 @@ import { memberPicker, pickedMember } from '../people.js';
 import { issueReceipt } from '../till/receipts.js';
 import { nameIn, saying } from '../till/saying.js';
 import { holds } from '../user.js';
+import { executorButtons } from './executor.js';
 import { fileField, uploadFile } from './files.js';
 import { actByLetter, codeField, drawLetter, keepLetter, letterPolicy } from './letters.js';
 import { nomineesButton } from './nominees.js';
@@ -229,7 +230,7 @@ function exitButtons(file, plan) {
         slipFor(file, 'settlement.settle', 'members.settle'),
         lines,
       ),
-    (status === 'exiting' || (status === 'deceased' && !file.until)) &&
+    (status === 'exiting' || (status === 'deceased' && !file.until && !(plan && file.executor))) &&
       holds('registrar', 'board') &&
       signButton(t('members.end'), end, 'second'),
   ];
@@ -250,6 +251,7 @@ export function membershipPanel(file, { plan, hasSecret, nomination }) {
       !hasLeft(file) &&
       status !== 'deceased' &&
       signButton(t('members.lostLetter'), () => replaceLetter(file), 'second'),
+    executorButtons(file, plan),
     exitButtons(file, plan),
     holds('registrar') && [...MAY_RESIGN, 'exiting'].includes(status) && deathButton(file),
     holds('board') &&

@@ -3,6 +3,7 @@ import { button } from '../../controls.js';
 import { h } from '../../dom.js';
 import { date, t } from '../../i18n.js';
 import { me } from '../../me.js';
+import { findMethod } from '../../methods/book.js';
 import { ask, call } from '../../rpc.js';
 import { listRoles, openForm } from '../actions/form.js';
 import { list } from '../list.js';
@@ -10,8 +11,10 @@ import { badge, panel, split } from '../parts.js';
 import { personText } from '../people.js';
 import { officeTitle } from '../user.js';
 import { actionsColumn, argumentColumn, changeLink, newLink } from './catalogue.js';
+import { dismiss } from './dismissal.js';
 
 const ELECTED = ['board', 'supervisors'];
+const LINK = 'controls.link_membership';
 const SET_TILL = 'assets.set_cashier';
 /** The limits that a founding gives a teller, in share prices. */
 const USUAL_LIMITS = { floatLimit: 500n, dailyLimit: 1_000n, fourEyesLimit: 50n };
@@ -19,49 +22,95 @@ const USUAL_LIMITS = { floatLimit: 500n, dailyLimit: 1_000n, fourEyesLimit: 50n 
 const action = (text, task) => button(t(`products.${text}`), task, 'link');
 
 export async function loadOfficers() {
-  const [{ offices }, roles] = await Promise.all([call('staff_listOffices'), listRoles()]);
-  return { offices, roles };
+  const [{ people, canLink }, roles] = await Promise.all([call('staff_listOffices'), listRoles()]);
+  return { people, canLink, roles };
 }
 
-function sayStatus({ begins, isStopped }) {
-  if (isStopped) return t('products.stopped');
-  return begins ? t('products.from', { day: date(begins) }) : t('products.serving');
-}
+const isStopped = ({ offices }) => offices.some((one) => one.isStopped);
+const sayStatus = (person) => t(isStopped(person) ? 'products.stopped' : 'products.serving');
 
-function officeActions({ address, role, isStopped, begins }) {
-  const officer = { officer: address };
+const sayOffice = ({ role, begins, ends }) =>
+  [
+    officeTitle(role),
+    begins && t('products.from', { day: date(begins) }),
+    ends && t('products.until', { day: date(ends) }),
+  ]
+    .filter(Boolean)
+    .join(' · ');
+
+/** A custodian's office ends only with all the others. */
+const officeLine = (office) =>
+  h(
+    'div',
+    sayOffice(office),
+    ' ',
+    office.role !== 'custodian' && action('remove', () => dismiss(office.address, office.role)),
+  );
+
+function personActions(person, canLink) {
+  const { address, member, offices } = person;
+  const serving = offices.filter((one) => !one.begins);
+  const forAll = (method, held) => {
+    const accounts = [...new Set(held.map((one) => one.address))];
+    /** @returns {import('../../calls.js').Call[]} */
+    const calls = (values) => accounts.map((officer) => [method, { ...values, officer }]);
+    return openForm(method, { officer: accounts[0] }, { calls });
+  };
+  const isPerson = offices.some(({ role }) => role !== 'directory');
   return [
-    isStopped
-      ? action('lift', () => openForm('controls.lift', officer))
-      : !begins && action('suspend', () => openForm('controls.stop', officer)),
-    action('remove', () => openForm('members.revoke_role', { holder: address, role })),
+    isStopped(person)
+      ? action('lift', () =>
+          forAll(
+            'controls.lift',
+            offices.filter((one) => one.isStopped),
+          ),
+        )
+      : serving.length > 0 && action('suspend', () => forAll('controls.stop', serving)),
+    isPerson && offices.some(({ role }) => !ELECTED.includes(role)) && action('dismiss', () => dismiss(address)),
+    isPerson && canLink && !member && action('link', () => openForm(LINK, { officer: address })),
   ];
 }
 
-export function officersView({ offices, roles }) {
+/** The field of an appointment for the membership of somebody who works with another account. */
+function listMemberField(canLink) {
+  const field = findMethod(LINK).fields.find(({ name }) => name === 'member');
+  return canLink ? [{ ...field, label: t('products.membership'), isOptional: true }] : [];
+}
+
+/** It comes first, so that the roles of both accounts are checked. @returns {import('../../calls.js').Call[]} */
+const linkFirst = (officer, member) => (member ? [[LINK, { officer, member }]] : []);
+
+const appoint = (canLink) =>
+  openForm(
+    'members.grant_role',
+    {},
+    {
+      filled: { termSeconds: 0 },
+      fields: ({ fields }) => [...fields, ...listMemberField(canLink)],
+      calls: ({ member, ...values }) => [...linkFirst(values.holder, member), ['members.grant_role', values]],
+    },
+  );
+
+export function officersView({ people, canLink, roles }) {
   /** @type {import('../list.js').Column[]} */
   const columns = [
     { key: 'address', label: t('products.officer'), kind: 'person' },
-    { key: 'role', label: t('label.role'), value: (row) => officeTitle(row.role) },
     {
-      key: 'ends',
-      label: t('products.termEnds'),
-      kind: 'time',
-      value: (row) => row.ends || null,
-      cell: (row) => (row.ends ? date(row.ends) : ''),
+      key: 'role',
+      label: t('products.roles'),
+      value: (row) => row.offices.map(sayOffice).join(t('staff.comma')),
+      cell: (row) => row.offices.map(officeLine),
     },
     {
       key: 'status',
       label: t('products.status'),
       value: sayStatus,
-      cell: (row) => badge(sayStatus(row), row.isStopped ? 'bad' : row.begins ? 'warn' : 'good'),
+      cell: (row) => badge(sayStatus(row), isStopped(row) ? 'bad' : 'good'),
     },
-    actionsColumn(officeActions),
+    actionsColumn((row) => personActions(row, canLink)),
   ];
-  const [title, key] = [t('products.holders'), (row) => row.address + row.role];
-  const appoint = button(t('products.appoint'), () =>
-    openForm('members.grant_role', {}, { filled: { termSeconds: 0 } }),
-  );
+  const [title, key] = [t('products.holders'), (row) => row.address];
+  const add = button(t('products.appoint'), () => appoint(canLink));
   const role = ({ number, name }) =>
     h(
       'li',
@@ -69,7 +118,7 @@ export function officersView({ offices, roles }) {
       changeLink('office', number),
     );
   return split(
-    panel(title, appoint, list({ id: 'officers', title, columns, rows: offices, key, sort: 'role' })),
+    panel(title, add, list({ id: 'officers', title, columns, rows: people, key, sort: 'role' })),
     panel(t('products.roles'), newLink('office'), h('ul.lines', roles.map(role))),
   );
 }
@@ -83,6 +132,8 @@ export async function loadTills() {
   });
   return {
     tellers: await Promise.all(staff.tellers.map(withLimits)),
+    closed: await Promise.all(staff.closedTills.map(withLimits)),
+    canLink: staff.canLink,
     custodians: staff.custodians,
     par: classes[0]?.par ?? 0,
   };
@@ -92,7 +143,7 @@ export async function loadTills() {
 const giveDesk = (holder) => ['members.grant_role', { holder, role: 'desk', termSeconds: 0 }];
 
 /** A new teller gets the limits of the present ones, and as a rule also serves members at the desk. */
-function appointTeller({ tellers, par }) {
+function appointTeller({ tellers, par, canLink }) {
   const usual = Object.fromEntries(Object.entries(USUAL_LIMITS).map(([name, shares]) => [name, shares * BigInt(par)]));
   const desk = { name: 'isDesk', label: t('products.alsoDesk'), form: 'flag' };
   return openForm(
@@ -101,19 +152,24 @@ function appointTeller({ tellers, par }) {
     {
       title: t('products.appointTeller'),
       filled: { ...usual, ...tellers.find(({ asset }) => asset === me.asset), isDesk: true },
-      fields: (method) => [...method.fields, desk],
-      calls: ({ isDesk, ...till }) => (isDesk ? [[SET_TILL, till], giveDesk(till.cashier)] : [[SET_TILL, till]]),
+      fields: (method) => [...method.fields, desk, ...listMemberField(canLink)],
+      calls: ({ isDesk, member, ...till }) => [
+        ...linkFirst(till.cashier, member),
+        [SET_TILL, till],
+        ...(isDesk ? [giveDesk(till.cashier)] : []),
+      ],
     },
   );
 }
 
 function tillActions(row) {
+  if (!BigInt(row.floatLimit)) return badge(t('products.tillClosed'), 'warn');
   const till = { cashier: row.address, asset: row.asset };
   return [
     action('change', () =>
       openForm(SET_TILL, till, { filled: row, title: t('products.change.named', { name: personText(row.address) }) }),
     ),
-    action('remove', () => openForm(SET_TILL, { ...till, floatLimit: 0, dailyLimit: 0, fourEyesLimit: 0 })),
+    action('dismiss', () => dismiss(row.address)),
   ];
 }
 
@@ -133,7 +189,13 @@ export function tillsView(data) {
     panel(
       tills,
       button(t('products.appointTeller'), () => appointTeller(data)),
-      list({ id: 'tills', title: tills, columns, rows: data.tellers, empty: t('products.noTills') }),
+      list({
+        id: 'tills',
+        title: tills,
+        columns,
+        rows: [...data.tellers, ...data.closed],
+        empty: t('products.noTills'),
+      }),
     ),
     panel(
       banks,

@@ -19,7 +19,7 @@ from protocol.contracts.controls.roles import (
 )
 from protocol.contracts.controls_rules import ControlsRules
 from protocol.contracts.ledger.accounts import COMPLIANCE
-from protocol.contracts.lending.product_records import PRODUCTS, get_product
+from protocol.contracts.lending.product_records import PRODUCTS
 from protocol.contracts.members.records import BOARD
 from protocol.vm.view import View
 
@@ -71,8 +71,8 @@ def _count(staff: Staff, *roles: str) -> int:
 
 def _can_begin(view: View, staff: Staff, duty: Duty) -> bool:
     if duty.number == DutyKind.LOAN_APPROVAL:
-        products = [get_product(view, PRODUCTS.parts(key)[0]) for key, __ in PRODUCTS.scan(view)]
-        return all(_count(staff, one.committee) >= one.approvals for one in products if one.is_open)
+        products = [row.terms for __, row in PRODUCTS.scan(view) if row.is_open]
+        return all(_count(staff, one.committee) >= one.approvals for one in products)
     return duty.number not in _MAKERS or _count(staff, _MAKERS[duty.number]) > 0
 
 

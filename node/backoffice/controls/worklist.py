@@ -17,6 +17,7 @@ from node.backoffice.controls.queue import (
     name_item,
 )
 from node.backoffice.controls.standing import encode_call, list_free
+from node.backoffice.reminders.cash import list_second_counters
 from node.backoffice.reminders.reminder import StateAtTime
 from node.client.instructions import list_calls, name_call
 from protocol.codec import Value
@@ -26,6 +27,7 @@ from protocol.contracts.assets import deposits, receipts
 from protocol.contracts.controls.declining import may_decline
 from protocol.contracts.controls.errors import ControlsError
 from protocol.contracts.controls.officers import Officers
+from protocol.contracts.controls.persons import list_accounts
 from protocol.contracts.controls.records import REQUESTS
 from protocol.contracts.controls.requests import could_count, list_needs
 from protocol.contracts.controls.roles import SECOND_OFFICERS, SUPERVISORS
@@ -36,7 +38,6 @@ from protocol.contracts.multisig.signers import find_rule, get_policy, is_met
 from protocol.contracts.restrictions import is_stopped
 from protocol.contracts.teller import deposits as teller
 from protocol.contracts.teller.records import ID as TELLER_ID
-from protocol.contracts.tills import CASHIERS
 from protocol.contracts.treasury.records import TREASURER
 from protocol.errors import Code
 from protocol.types import Address
@@ -161,17 +162,16 @@ def make_count(at: StateAtTime, hold: int) -> Value:
 
 def _list_counts(at: StateAtTime) -> Iterator[Item]:
     view = at.view
-    tills = [CASHIERS.parts(key) for key, row in CASHIERS.scan(view) if row.float_limit]
     for receipt in receipts.list_indexed(view, receipts.PENDING):
         row = receipts.get_receipt(view, receipt)
-        tellers = [one for one, asset in tills if asset == receipt.asset]
+        parties = list_accounts(view, (receipt.teller, row.member))
         yield Item(
             COUNT,
             row.hold,
             receipt.teller,
             encode_call(make_count(at, row.hold)),
             (),
-            list_free(view, tellers, (receipt.teller, row.member)),
+            list_free(view, list_second_counters(view, receipt.asset), parties),
             1,
             (Stake(DutyKind.CASH_IN, (row.member,), receipt.asset, row.amount),),
             filed=at.begin_of(row.day),

@@ -14,6 +14,7 @@ from node.cli.member.charges import read_withdrawal
 from node.cli.member.devices import find_page
 from node.cli.member.kyc import open_register
 from node.cli.member.member_session import session, tr
+from node.cli.member.till_warnings import warn_of_counts
 from node.cli.member.withdrawals import read_addition, read_request
 from node.cli.member.witnesses import check_signers, describe_waiting, sign_or_pass_on, sign_with_witnesses
 from node.cli.member.workflows import TerminalSender
@@ -243,6 +244,7 @@ def cash(
     sender = TerminalSender(dry_run=dry_run)
     actor, letter = sender.actor, _prompt_letter(sender, member)
     cash_out = read_withdrawal(actor.words, letter.account, actor.account, currency, amount, ref)
+    warn_of_counts(actor, actor.words.find_asset(currency).number, [actor.account])
     _complete(sender, letter, witness, teller.prepare_withdrawal(sender.account, letter, cash_out))
 
 

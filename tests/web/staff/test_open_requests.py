@@ -2,6 +2,8 @@
 
 import pytest
 
+from protocol.contracts.assets.receipts import count_receipts
+from protocol.vm.view import View
 from tests.node.staffed_office import who
 from tests.protocol.founded import DAY, c
 from tests.web.staff.counter_steps import post, take_cash
@@ -38,3 +40,21 @@ def test_a_waiting_reversal_and_count_show_and_the_shortage_outlasts_its_request
     coop.file(coop.till, [who("manager")], c("assets.count_cash", coop.till, 1, 16_300_00, 16_500_00))
     manager.see("closed 200.00 short")
     assert "was reported" not in manager.text()
+
+
+def test_the_manager_gives_a_second_count_and_reads_what_a_reversal_holds(office):
+    coop, member = office.coop, who("tumaini")
+    before = coop.free(member)
+    hold = coop.do(coop.till, c("teller.deposit", coop.till, member, 1, 40_000_00, b"", ()))
+    manager = office.laptop("manager", f"approvals/count-{hold}")
+    manager.click(manager.text(".decide button"))
+    manager.sign("Tumaini Wambiro")
+    assert coop.free(member) == before + 80
+    coop.do(member, c("treasury.contribute", member, 1, int(before + 20) * coop.share))
+    receipt = count_receipts(View(coop.state), coop.till.address, 1)
+    number, _ = coop.file(coop.till, (), c("teller.reverse", coop.till, 1, receipt, "Wrong member"))
+    manager.go(f"approvals/{number}")
+    manager.see("Of that, 30,000.00 KES is held")
+    coop.file(coop.till, (), c("assets.count_cash", coop.till, 1, 40_000_00, 40_000_00))
+    manager.see("This voids the count of the till.")
+    assert "This voids the count" in office.town.ok("m15", f"approvals approve {number} --dry-run")

@@ -15,7 +15,9 @@ import { compareSchedules } from '../loans/corrections.js';
 import { changesRecord, compareRecord, loadRecordChanges } from '../members/changes.js';
 import { banner, technical } from '../parts.js';
 import { person, personText } from '../people.js';
+import { loadConsequences } from '../products/dismissal.js';
 import { mayOpen } from '../screens.js';
+import { loadTillWarnings } from '../till/requests.js';
 import { actionButtons, decisionBanner } from './actions.js';
 import { amountOf, describeItem, isCount, kindOf, listMainCalls, originOf, subjectOf, titleOf } from './wording.js';
 
@@ -35,8 +37,14 @@ export async function loadItem(name) {
   if (!detail.found) return { name };
   const [item, ...carries] = await Promise.all([detail.found, ...detail.carries].map(describeItem));
   const changing = !item.decision && loadRecordChanges(listMainCalls(item));
-  const [loan, recordChanges] = await Promise.all([loadLoan(item), changing]);
-  return { ...detail, name, item: { ...item, recordChanges }, carries, loan };
+  const open = item.source === 'request' && !item.decision ? listMainCalls(item) : [];
+  const [loan, recordChanges, ...warnings] = await Promise.all([
+    loadLoan(item),
+    changing,
+    loadTillWarnings(item.number, open),
+    loadConsequences(open),
+  ]);
+  return { ...detail, name, item: { ...item, recordChanges, warnings }, carries, loan };
 }
 
 function papers({ item, documents }) {
@@ -104,6 +112,7 @@ function stakes({ item, admitted }) {
   const paidBefore = item.stakes.find(({ voucherPaid }) => voucherPaid);
   return [
     rows.length > 0 && facts(...rows),
+    item.warnings.map((draw) => draw?.()),
     paidBefore && banner('bad', t('approvals.voucherPaid', { day: date(paidBefore.voucherPaid) })),
   ];
 }

@@ -81,7 +81,9 @@ def read_upload(account: Officer, upload: Mapping[str, Any]) -> list[Value]:
     return [*calls, make_request(account, requested)] if requested else calls
 
 
-def upload_change(registrar: Reader, who: int | Address, changes: Mapping[str, Any]) -> dict[str, Any]:
+def upload_change(
+    registrar: Reader, who: int | Address, changes: Mapping[str, Any], *, confirms_contacts: bool = False
+) -> dict[str, Any]:
     """Upload a record with some fields changed, or a first one, as `directory_putRecord` answers.
 
     Raises:
@@ -105,8 +107,14 @@ def upload_change(registrar: Reader, who: int | Address, changes: Mapping[str, A
         )
     )
     previous = {"previous": record["commitment"], "previousContacts": record["contactsCommitment"]}
+    confirming = {"confirmsContacts": True} if confirms_contacts else {}
     upload = registrar.call(
-        "directory_putRecord", account=record["account"], details=details, contacts=contacts, **previous
+        "directory_putRecord",
+        account=record["account"],
+        details=details,
+        contacts=contacts,
+        **previous,
+        **confirming,
     )
     if not upload["calls"] and not upload["request"]:
         why = _("the record already has these values.")

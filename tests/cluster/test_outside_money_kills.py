@@ -174,7 +174,6 @@ def test_a_connector_that_is_killed_and_outlives_its_node_pays_and_credits_once(
         with shifted_clock(datetime.fromtimestamp(stage.now)):
             type_coop(stage, "salma", "directory edit 1 --name 'Ada Wambiro'")
             type_coop(stage, "ada", "bank destination add 0711000001 --name Ada --kind mpesa")
-        stage.go_to(stage.now + 2 * DAY + 60)
         (home := stage.get_home("connector") / DATA).mkdir(parents=True)
         gateway = f'gateway = "http://127.0.0.1:{get_ports("north")[1]}"\n'
         (home / "bank.toml").write_text(gateway + write_mpesa_account(home, daraja))
@@ -182,6 +181,8 @@ def test_a_connector_that_is_killed_and_outlives_its_node_pays_and_credits_once(
         key = json.loads(stage.type("connector", "coopd --json bank status")[1])["key"]
         with shifted_clock(datetime.fromtimestamp(stage.now)):
             resolve(stage, f"bank connector appoint paybill {key}")
+        stage.go_to(stage.now + 2 * DAY + 60)
+        with shifted_clock(datetime.fromtimestamp(stage.now)):
             before = read_balances(stage)
             daraja.list_payment("XCA0000001", "700", format_reference("M", 2))
             run_and_kill(stage, daraja, PULL)

@@ -55,7 +55,7 @@ def plan_assignment(view: View, number: int, typed: Sequence[tuple[str, int | No
         raise _refuse(
             _("Each amount must be above zero, and together they cannot exceed what is left of the item")
         )
-    named = [(_read_target(view, item, text, amount or rest), amount or rest) for text, amount in typed]
+    named = [(read_target(view, item, text, amount or rest), amount or rest) for text, amount in typed]
     parts = [(target, amount) for target, amount in named if target != SUSPENSE]
     calls: list[Value] = [] if item.is_open else [reopen.instruction(number)]
     calls += [assign.instruction(number, target, amount) for target, amount in parts]
@@ -64,7 +64,8 @@ def plan_assignment(view: View, number: int, typed: Sequence[tuple[str, int | No
     return Assignment(item, parts, abs(item.left) - sum(amount for __, amount in parts), calls)
 
 
-def _read_target(view: View, item: Item, typed: str, amount: int) -> Target:
+def read_target(view: View, item: Item, typed: str, amount: int) -> Target:
+    """Read the target for a positive amount of an item, or refuse with assignment.refused."""
     text = normalise(typed).strip()
     if text.lower().startswith("line:"):
         return _find_line(view, text[len("line:") :].strip())

@@ -203,6 +203,8 @@ class _Builder:
             return [] if posted else [_New(key_by_receipt(first.receipt, first.amount), first)]
         if len(posted) >= len(group):
             return []
+        # Equal entries get the same keys from every copy, so the approver sees each target beside its text.
+        group = sorted(group, key=lambda piece: (piece.party, piece.text))
         left, wanted = sorted(group, key=self._order) if len(group) > 1 else group, len(group) - len(posted)
         if posted:
             left = self._drop_known(left, posted)

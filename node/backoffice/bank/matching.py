@@ -26,6 +26,8 @@ from protocol.contracts.bank.records import (
     get_item,
     get_linked,
 )
+from protocol.contracts.controls.amounts import get_amounts
+from protocol.contracts.controls_rules import ControlsRules
 from protocol.contracts.ledger.chart import Chart
 from protocol.vm.view import View
 
@@ -198,7 +200,13 @@ def _match_payer(matcher: Matcher, piece: Piece) -> Match | None:
         return None
     payers, is_bank = matcher.payers, matcher.terms.kind == AccountKind.BANK
     members = (payers.list_by_account if is_bank else payers.list_by_phone)(piece.party_account)
-    return Match(Target(TargetKind.MEMBER, members[0]), "payer") if len(members) == 1 else None
+    if len(members) != 1:
+        return None
+    if ControlsRules.after(matcher.view).signed_payers:
+        limit = get_amounts(matcher.view, matcher.terms.asset).counter
+        if piece.amount > limit or not payers.has_signed_contacts(members[0]):
+            return UNMATCHED  # The member is only suggested, and no rule of the account takes the money.
+    return Match(Target(TargetKind.MEMBER, members[0]), "payer")
 
 
 def _match_account_rule(matcher: Matcher, piece: Piece) -> Match | None:

@@ -1,4 +1,4 @@
-"""What a statement says of its unmatched entries: payer, account and text.
+"""What a statement says of its unmatched entries: payer, account and text, and any assigned target.
 
 These never reach the chain. They are attachments in the co-op's own file of the member directory, whose
 commitments the batch names after the digests of its files.
@@ -14,8 +14,9 @@ from node.backoffice.bank.pieces import Piece
 from node.backoffice.directory.drafts import Draft, draft_document
 from node.backoffice.directory.items import ATTACHMENT_BYTES_MAX, Document
 from node.backoffice.directory.reading import Files, find_document
-from protocol.contracts.bank.records import BATCHES, ENTRIES, FILES_MAX, STATEMENTS, Item
+from protocol.contracts.bank.records import BATCHES, ENTRIES, FILES_MAX, STATEMENTS, Item, Target
 from protocol.contracts.directory.records import COOP, EntryKind
+from protocol.vm.records import shape_of
 
 TOPIC: Final = "bank statement"
 STATEMENT_FILES_MAX: Final = FILES_MAX // 2
@@ -34,15 +35,28 @@ class PayerNote(msgspec.Struct, frozen=True, array_like=True):
     party: str
     party_account: str
     text: str
+    assigned: tuple[int, int, int, bytes] | None = None
+
+    def read_target(self) -> Target | None:
+        """Return the target to which the maker has assigned the entry, if it is a valid one."""
+        return (
+            Target(*self.assigned) if self.assigned and shape_of(Target).kind.holds(self.assigned) else None
+        )
 
 
-def draft_notes(entries: Iterable[tuple[bytes, Piece]]) -> Draft:
-    """Draft the attachments for some entries with their keys. What does not fit into eight is left out."""
+def make_note(key: bytes, piece: Piece, target: Target | None = None) -> PayerNote:
+    """Return the note of an entry, with the target to which the maker assigns it."""
+    party, account, text = (one[:FIELD_CHARS_MAX] for one in (piece.party, piece.party_account, piece.text))
+    assigned = None if target is None else (int(target.kind), target.number, int(target.sub), target.original)
+    return PayerNote(key, piece.amount, party, account, text, assigned)
+
+
+def draft_notes(notes: Iterable[PayerNote]) -> Draft:
+    """Draft the attachments for some notes. What does not fit into eight is left out."""
     pages = [bytearray()]
-    for key, piece in entries:
-        texts = [text[:FIELD_CHARS_MAX] for text in (piece.party, piece.party_account, piece.text)]
-        if any(texts):
-            line = msgspec.json.encode(PayerNote(key, piece.amount, *texts)) + b"\n"
+    for note in notes:
+        if note.party or note.party_account or note.text or note.assigned:
+            line = msgspec.json.encode(note) + b"\n"
             if len(pages[-1]) + len(line) > ATTACHMENT_BYTES_MAX:
                 pages.append(bytearray())
             pages[-1] += line
@@ -86,12 +100,13 @@ class PayerNotes:
             notes = self._by_batch[batch] = {}
             row = STATEMENTS.get(files.view, STATEMENTS.key(batch))
             for digest in () if row is None else row.statement.files:
-                for note in _read_notes(files, digest):
+                for note in read_notes(files, digest):
                     notes.setdefault(note.key, []).append(note)
         return self._by_batch[batch]
 
 
-def _read_notes(files: Files, digest: bytes) -> list[PayerNote]:
+def read_notes(files: Files, digest: bytes) -> list[PayerNote]:
+    """Return the notes in an attachment; none if the digest names anything else."""
     entry = find_document(files.view, digest)
     item = files.read_item(entry) if entry is not None and entry.account == COOP else None
     body = None if item is None else item.read_body(Document)

@@ -7,7 +7,8 @@ from typing import Final
 from node.backoffice.directory.details import PHONE_KEY_DIGITS, is_same_phone, read_account_number, read_phone
 from node.backoffice.directory.reading import Files
 from node.backoffice.directory.search import SearchIndex
-from protocol.contracts.members.records import find_by_account
+from protocol.contracts.controls.signed_contacts import are_signed
+from protocol.contracts.members.records import find_by_account, get_member
 from protocol.types import Address
 
 CANDIDATES_MAX: Final = 100
@@ -52,6 +53,14 @@ class Payers:
     def list_by_name(self, name: str) -> list[int]:
         """List the members whose name has all words of a payer's name."""
         return self._number(self._index.search(name)[0]) if name.strip() else []
+
+    def has_signed_contacts(self, member: int) -> bool:
+        """Return whether two officers have signed a member's present contact details."""
+        if self._files is None:
+            return False
+        account = get_member(self._files.view, member).account
+        current = self._files.read_contacts(account)
+        return current is not None and are_signed(self._files.view, account, current.commitment)
 
     @cached_property
     def _accounts(self) -> dict[str, list[Address]]:

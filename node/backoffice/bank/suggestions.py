@@ -7,7 +7,7 @@ from typing import Final, NamedTuple
 from node.backoffice.bank.payer_notes import PayerNote
 from node.backoffice.bank.payers import Payers
 from node.backoffice.bank.targets import find_holder
-from protocol.contracts.bank.records import Item, Target, TargetKind
+from protocol.contracts.bank.records import ENTRIES, Item, Target, TargetKind
 from protocol.contracts.bank.references import LETTERS, find_references, keep_alphanumeric, parse_reference
 from protocol.vm.view import View
 
@@ -20,7 +20,7 @@ _MEMBER_NUMBER: Final = re.compile(
 
 
 class Suggestion(NamedTuple):
-    """A possible target, and the reason: reference, account, phone, name, number or transit."""
+    """A possible target, and the reason: statement, reference, account, phone, name, number or transit."""
 
     target: Target
     reason: str
@@ -31,6 +31,9 @@ def suggest(
 ) -> list[Suggestion]:
     """Suggest targets, the likeliest first. `opposite` are the items in transit that it would clear."""
     found: dict[Target, str] = {}
+    entry = ENTRIES.get(view, ENTRIES.key(item.account, item.key)) if item.key and item.amount > 0 else None
+    if entry is not None and find_holder(view, item.asset, entry.match):
+        found[entry.match] = "statement"  # A signer's own line waits although it was matched.
     for note in notes if item.amount > 0 else ():
         for target, reason in _walk_members(note, payers):
             if find_holder(view, item.asset, target) is not None:

@@ -107,9 +107,11 @@ def draft_record(
     return Draft([item], request=calls) if is_requested else Draft([item], calls)
 
 
-def draft_contacts(account: Address, current: Current[Contacts], contacts: Contacts) -> Draft:
-    """Draft the change of contact details; the draft is empty if nothing changes."""
-    if contacts == current.value:
+def draft_contacts(
+    account: Address, current: Current[Contacts], contacts: Contacts, *, confirms: bool = False
+) -> Draft:
+    """Draft the change of contact details. Unchanged ones are drafted only to have them confirmed."""
+    if contacts == current.value and not confirms:
         return Draft()
     item = _make_version(account, EntryKind.CONTACTS, contacts, current)
     commitment = item.compute_commitment()

@@ -4,7 +4,9 @@
 
 from collections.abc import Sequence
 from pathlib import Path
-from typing import Any
+from typing import Annotated, Any
+
+from cyclopts import Parameter
 
 from node.backoffice.bank.approval import check_rows
 from node.backoffice.bank.downloads import Expected, read_files
@@ -12,7 +14,15 @@ from node.backoffice.bank.progress import read_import
 from node.cli.member import bank_status
 from node.cli.member.actions import act, show_receipt
 from node.cli.member.actor import Actor, open_actor
-from node.cli.member.bank_output import NO_ACCOUNTS, describe_batch, find_account, format_signed, parse_signed
+from node.cli.member.bank_lines import format_suggestion, parse_assignments
+from node.cli.member.bank_output import (
+    NO_ACCOUNTS,
+    describe_batch,
+    find_account,
+    format_signed,
+    parse_signed,
+    shorten,
+)
 from node.cli.member.bank_read import Columns, Currency, Dates, reading_options
 from node.cli.member.member_session import session, tr
 from node.client import approvals, bank
@@ -42,6 +52,7 @@ def import_statement(
     closing: str = "",
     accept_difference: str = "",
     dry_run: bool = False,
+    assign: Annotated[tuple[str, ...], Parameter(negative="")] = (),
 ) -> None:
     """Match the new entries of downloaded statements, and file them as a batch for a second officer.
 
@@ -54,6 +65,8 @@ def import_statement(
         closing: The bank's balance after the last entry, for files without a balance.
         accept_difference: Import although the closing balance exceeds the books by this amount.
         dry_run: Show the matches, without signing anything.
+        assign: Give an unmatched line its target, as in 6=M11; repeat it for each line. The targets are those
+            of `coop bank assign`, and reverse-line:NUMBER for an earlier line.
     """
     actor = open_actor()
     linked = find_account(actor.client.call("bank_listAccounts"), account)
@@ -61,7 +74,18 @@ def import_statement(
         actor, linked, files, reading_options(currency, dates, columns), closing, accept_difference
     )
     batch = bank.fetch_batch(actor.signer, "bank_previewStatement", account=linked["account"], **params)
-    lines = describe_batch(actor.words, linked, batch)
+    if assign:
+        params["assignments"] = parse_assignments(batch, assign)
+        batch = bank.fetch_batch(actor.signer, "bank_previewStatement", account=linked["account"], **params)
+    lines = describe_batch(actor.words, linked, batch) + [
+        tr(
+            "Suggested: {option} ({text})",
+            option=format_suggestion(batch, line, one["target"]),
+            text=shorten(one["text"]),
+        )
+        for line in batch["lines"]
+        for one in line.get("suggestions", ())
+    ]
     if not batch["isNeeded"]:
         session.terminal.show(_summarise(batch), "\n".join([*lines, tr("There is nothing to import.")]))
         return
@@ -259,7 +283,11 @@ def _finish(actor: Actor, account: int, result: dict[str, Any]) -> None:
             "Batch {n} is waiting. Another officer downloads the statement and runs: "
             "coop bank approve {n} FILE"
         )
-        session.terminal.show(result | {"status": "pending"}, tr(text, n=result["batch"]))
+        lines, pending = [tr(text, n=result["batch"])], linked["pending"]
+        if len(pending["approvals"]) + pending.get("missing", 1) > 1:
+            text = _("It takes more than two officers. See who can sign: coop approvals show {n}")
+            lines.append(tr(text, n=result["batch"]))
+        session.terminal.show(result | {"status": "pending"}, "\n".join(lines))
         return
 
     def note(done: int, rows: int) -> None:

@@ -4,6 +4,7 @@ from typing import Any
 
 from cyclopts import App
 
+from node.backoffice.bank.pieces import convert_day
 from node.cli.member.actions import act, show_receipt
 from node.cli.member.actor import Actor, open_actor
 from node.cli.member.member_session import session, tr
@@ -14,12 +15,13 @@ from node.common.i18n.message import _
 from node.common.i18n.shared_messages import NOTHING_SENT, NOTHING_SIGNED
 from node.common.journal.memo_text import format_line
 from node.common.journal.postings import format_day
-from node.common.parsing import find_name, parse_amount
+from node.common.parsing import find_name, parse_amount, parse_date
 from protocol.codec import Value
 from protocol.contracts.bank import connectors
 from protocol.contracts.bank.keys import key_by_receipt
 from protocol.contracts.bank.records import Row, Target
 from protocol.contracts.bank.references import KINDS, NUMBER_MAX, format_reference
+from protocol.contracts.bank.tokens import reconcile_token_account
 
 connector_app = App(name="connector", help="Appoint and watch the programs that post payments at once.")
 
@@ -42,6 +44,10 @@ def _describe(actor: Actor, account: dict[str, Any]) -> list[str]:
         return [tr("{name} has no connector.", name=name)]
     today = tr("Today it has posted {posted} and sent {sent}.", posted=money("posted"), sent=money("sent"))
     lines = [_describe_limits(actor, account), today]
+    if account.get("room") is not None:
+        lines.append(
+            tr("It can credit {room} more until two officers reconcile the account.", room=money("room"))
+        )
     for row in map(_read_row, account["held"]):
         entry = _describe_row(actor, account, row)
         lines.append(tr("Waiting for a treasurer: {entry}", entry=entry))
@@ -111,7 +117,7 @@ def appoint(account: str, key: str, /, *, dry_run: bool = False) -> None:
 
 @connector_app.command
 def revoke(account: str, /, *, dry_run: bool = False) -> None:
-    """Stop a connector at once, as a director or a treasurer. Its waiting entries are discarded.
+    """Stop a connector at once, as a director, treasurer or manager. Its waiting entries are discarded.
 
     Args:
         account: Name of the linked account.
@@ -123,7 +129,7 @@ def revoke(account: str, /, *, dry_run: bool = False) -> None:
 
 @connector_app.command
 def release(account: str, receipt: str, /, *, dry_run: bool = False) -> None:
-    """Post an entry that is beyond the connector's limits, as a treasurer; a second officer approves.
+    """Post an entry that is beyond the connector's limits. A second officer approves it.
 
     Args:
         account: Name of the linked account.
@@ -143,6 +149,25 @@ def release(account: str, receipt: str, /, *, dry_run: bool = False) -> None:
         _("check the receipt, and list what waits: coop bank connector"),
         label_of_refusal("bank.not_held"),
     )
+
+
+def reconcile(account: str, day: str, balance: str, /, *, dry_run: bool = False) -> None:
+    """Confirm the balance of a token account. A second officer checks it in the wallet and approves.
+
+    Args:
+        account: Name of the linked account.
+        day: The day at whose end you have looked up the balance, such as 2027-03-31.
+        balance: As the wallet or a block explorer shows it, without fractions of a cent.
+        dry_run: Show what would happen, without signing or sending anything.
+    """
+    actor = open_actor()
+    linked = _find_account(actor, account)
+    currency = actor.words.asset(linked["asset"])
+    units = parse_amount(balance, currency.decimals, currency.symbol, may_be_zero=True)
+    call = reconcile_token_account.instruction(
+        linked["account"], convert_day(parse_date(day)), linked["asset"], units
+    )
+    _sign(actor, call, dry_run)
 
 
 def request_prompt(amount: str, reference: str) -> None:

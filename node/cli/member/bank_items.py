@@ -16,6 +16,7 @@ from node.common.parsing import normalise
 from protocol.contracts.ledger.chart import Chart
 
 _REASONS: Final = {
+    "statement": _("the approved statement"),
     "reference": _("a similar reference"),
     "account": _("the payer's account"),
     "phone": _("the payer's phone"),

@@ -48,19 +48,27 @@ def shorten(*texts: str) -> str:
     return text if len(text) <= TEXT_CHARS_MAX else text[: TEXT_CHARS_MAX - 1] + "…"
 
 
+def _describe_match(line: dict[str, Any]) -> str:
+    if line["rule"] == "assigned":
+        return tr("assigned: {target}", target=line["target"]["text"])
+    return tr("split into its parts") if line["rule"] == "parts" else str(line["target"]["text"])
+
+
 def describe_batch(words: CallParser, linked: dict[str, Any], batch: dict[str, Any]) -> list[str]:
     """Write the lines of a batch, the unmatched ones first, and its totals."""
-    asset, shown = batch["asset"], batch["lines"][: batch["unmatched"] + MATCHED_SHOWN_MAX]
+    assigned = sum(line["rule"] == "assigned" for line in batch["lines"])
+    asset, shown = batch["asset"], batch["lines"][: batch["unmatched"] + assigned + MATCHED_SHOWN_MAX]
     rows = [
         (
+            str(line["place"] + 1),
             format_day(line["day"]),
             format_signed(words, line["amount"], asset),
-            tr("split into its parts") if line["rule"] == "parts" else line["target"]["text"],
+            _describe_match(line),
             shorten(tr("part", "of an entry") if line["isPart"] else "", line["party"], line["text"]),
         )
         for line in shown
     ]
-    lines = [line_up(rows, right=(1,))] if rows else []
+    lines = [line_up(rows, right=(0, 2))] if rows else []
     if hidden := batch["lineCount"] - len(shown):
         lines.append(tr("Further matched lines, which --json lists: {n:,}", n=hidden))
     counts = {"new": batch["new"], "known": batch["known"], "unmatched": batch["unmatched"]}
@@ -75,6 +83,8 @@ def describe_batch(words: CallParser, linked: dict[str, Any], batch: dict[str, A
     lines.append(
         tr("Money in {credits}, money out {debits}. Closing balance {closing}, books {books}.", **sums)
     )
+    text = _("Member {member} signs this statement, so their lines will wait for other officers to assign.")
+    lines += [tr(text, member=member) for member in batch.get("waitingMembers", ())]
     text = _(
         "Warning: a connector credited item {item} to member {member}, but its reference names somebody else."
     )

@@ -203,6 +203,7 @@ def edit(
     old_number: str | None = None,
     branch: str | None = None,
     dry_run: bool = False,
+    confirm_contacts: bool = False,
 ) -> None:
     """Enter a person or change their record, as a registrar. An empty value clears a field.
 
@@ -221,6 +222,7 @@ def edit(
         next_of_kin: Whom to contact in an emergency.
         old_number: Member number in the previous system.
         branch: Branch that serves the person.
+        confirm_contacts: Have a second officer approve the contact details, so that they identify a payer.
         dry_run: Show what would happen, without signing anything; the node discards the upload after a day.
     """
     actor = open_actor()
@@ -239,7 +241,12 @@ def edit(
     )
     given = zip((*directory.DETAILS, *directory.CONTACTS), values, strict=True)
     changes = {field: value for field, value in given if value is not None}
-    upload = directory.upload_change(actor.signer, _find_person(actor, who), changes)
+    person = _find_person(actor, who)
+    upload = directory.upload_change(actor.signer, person, changes, confirms_contacts=confirm_contacts)
+    _save_record(actor, upload, dry_run)
+
+
+def _save_record(actor: Actor, upload: dict[str, Any], dry_run: bool) -> None:
     for other in upload["sharedPhones"]:
         session.terminal.warn(tr("Somebody else has the same phone number: {who}", who=_say_person(other)))
     lines = [tr("You save this person's record.")]

@@ -27,7 +27,7 @@ from node.common.i18n.message import Message, _
 from node.common.i18n.shared_messages import NOTHING_SIGNED
 from node.common.journal.memo_text import format_line
 from node.common.parsing import BadInput, fold_name, read_file
-from protocol import crypto
+from protocol import codec, crypto
 from protocol.codec import Value
 from protocol.contracts.bank import payout_batches
 from protocol.contracts.bank.references import find_references, format_reference
@@ -128,7 +128,9 @@ def make(account: str, /, *, dry_run: bool = False) -> None:
 
 def _approve(actor: Actor, approval: dict[str, Any], call: Value, said: list[str], dry_run: bool) -> None:
     """Approve a request by the hash of a call that is built here, so that it can be no other."""
-    digest = crypto.sha256(pin_program((call,), actor.signer.context.contracts))
+    pins = tuple([(int(one["contract"]), int(one["version"])) for one in approval.get("versions", ())])
+    program = codec.encode((pins, (call,))) if pins else pin_program((call,), actor.signer.context.contracts)
+    digest = crypto.sha256(program)
     calls = (requests.approve.instruction(approval["request"], digest),)
     show_receipt(act(actor, calls, dry_run=dry_run, said="\n".join(said)), actor.words)
 

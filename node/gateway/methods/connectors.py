@@ -16,7 +16,7 @@ from node.gateway.method_access import Access, Log
 from node.gateway.methods.param_types import AddressParam, Params
 from node.gateway.permissions import owners
 from node.gateway.permissions.office_reads import log_reading
-from node.gateway.permissions.offices import ACCOUNTING
+from node.gateway.permissions.offices import BANKING
 from node.gateway.schemas import Form
 from node.gateway.service import Call
 from protocol.contracts.assets.records import get_asset
@@ -27,7 +27,9 @@ from protocol.contracts.bank.payout_records import Payout, PayoutState, list_und
 from protocol.contracts.bank.payouts import is_payable
 from protocol.contracts.bank.records import ACCOUNTS, AccountKind, AccountTerms, get_linked
 from protocol.contracts.bank.references import Reference, parse_reference
+from protocol.contracts.bank.rules import get_rules_after
 from protocol.contracts.bank.targets import HANDLERS
+from protocol.contracts.bank.unreconciled import compute_room
 from protocol.contracts.members.records import COUNTER as MEMBER_COUNTER
 from protocol.contracts.members.records import find_by_account
 from protocol.money import compute_day
@@ -62,7 +64,10 @@ class PromptForm(Form):
 
 
 class ConnectorForm(Form):
-    """A linked account that can have a connector, with its limits, today's sums and the entries that wait."""
+    """A linked account that can have a connector, with its limits, today's sums and the entries that wait.
+
+    `room` is what its connector may still credit until officers reconcile; null if no such limit applies.
+    """
 
     account: int
     name: str
@@ -75,6 +80,7 @@ class ConnectorForm(Form):
     posted: str
     sent: str
     held: list[dict[str, Any]]
+    room: str | None
 
 
 def _find_connector(call: Call, view: View, account: int) -> Connector | None:
@@ -176,6 +182,9 @@ async def list_connectors(call: Call, params: NoParams) -> list[ConnectorForm]:
             if terms.kind == AccountKind.BANK:
                 continue
             connector = _find_connector(call, view, account)
+            room = None
+            if connector is not None and get_rules_after(view).officers_reconcile:
+                room = str(compute_room(view, connector.key, terms.asset, is_credit=True))
             found.append(
                 ConnectorForm(
                     account,
@@ -189,6 +198,7 @@ async def list_connectors(call: Call, params: NoParams) -> list[ConnectorForm]:
                     str(0 if connector is None else connector.posted),
                     str(0 if connector is None else connector.sent),
                     [record_json(held.row, call.facts.hrp) for held in list_held(view, account)],
+                    room,
                 )
             )
     return found
@@ -214,7 +224,7 @@ METHODS: tuple[Method[Any], ...] = (
         list[ConnectorForm],
         "The connector of each linked account, and the entries that wait for a treasurer.",
         list_connectors,
-        access=Access(offices=ACCOUNTING, log=Log.NEVER, if_books_public=True),
+        access=Access(offices=BANKING, log=Log.NEVER, if_books_public=True),
     ),
     Method(
         "bank_requestPrompt",

@@ -108,6 +108,7 @@ class DirectoryPutRecordParams(DirectoryNewRecord):
 
     previous: Digest | None = None
     previous_contacts: Digest | None = None
+    confirms_contacts: bool = False
 
 
 class DirectoryRecordUpload(DirectoryUpload):
@@ -161,7 +162,7 @@ async def put_record(call: Call, params: DirectoryPutRecordParams) -> DirectoryR
             draft = drafts.draft_record(account, record, details, is_requested=is_requested)
         commitment = to_hex(draft.items[0].compute_commitment()) if draft.items else params.previous
         if current is not None:
-            draft += drafts.draft_contacts(account, current, contacts)
+            draft += drafts.draft_contacts(account, current, contacts, confirms=params.confirms_contacts)
         pepper, first_pepper = _find_pepper(files) if details.id_number else (None, Draft())
         sharing = [
             one for phone in contacts.phones for one in find_holders(files, index, phone) if one != account
@@ -310,6 +311,7 @@ _TEXTS: Final = {
     "contacts": "phone numbers and email address",
     "previous": "commitment of the record that is replaced; nil for the first",
     "previousContacts": "commitment of the contact details that are replaced; nil for the first",
+    "confirmsContacts": "file the contact details for a second officer even if they are unchanged",
     "records": "each with account, details and contacts",
     "secret": "32 bytes; nil: the node keeps the secret that it has, or draws one",
     "numbers": "ID numbers as they are written",

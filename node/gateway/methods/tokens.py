@@ -15,7 +15,7 @@ from node.gateway.service import Call
 from protocol.contracts.assets.records import get_asset
 from protocol.contracts.bank.connector_records import CONNECTORS
 from protocol.contracts.bank.records import RECONCILIATIONS, get_linked
-from protocol.contracts.bank.tokens import BY_SENDER, SENDERS, TOKENS
+from protocol.contracts.bank.tokens import BY_SENDER, SENDERS, TOKENS, get_checked_day
 from protocol.contracts.members.records import find_by_account
 from protocol.money import compute_day
 from protocol.vm.view import View
@@ -94,12 +94,13 @@ async def get_work(call: Call, params: TokenWorkParams) -> TokenWork:
         if token is None or connector is None or connector.key != key:
             raise RpcFailure("connector.not_appointed", name=params.name, key=params.address)
         newest = RECONCILIATIONS.get(view, RECONCILIATIONS.key(token.account))
+        reconciled = get_linked(view, token.account).terms.start_day if newest is None else newest.day
         return TokenWork(
             token,
             get_asset(view, token.asset).decimals,
             offset,
             compute_day(call.now(), offset),
-            get_linked(view, token.account).terms.start_day if newest is None else newest.day,
+            max(reconciled, get_checked_day(view, token.account)),
             [claim for sender in dict.fromkeys(params.senders) for claim in _list_claims(view, sender)],
         )
 

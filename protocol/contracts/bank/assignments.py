@@ -91,7 +91,7 @@ def _check_posted(view: View, item: Item) -> None:
 def _describe_reopening(ctx: Context, number: int) -> Act:
     item = get_item(ctx.view, number)
     if ControlsRules.of(ctx).bank_duties:
-        return describe_reopening(ctx, item)
+        return describe_reopening(ctx, number, item)
     parties = _list_parties(ctx.view, item.member)
     return Act(DutyKind.REVIEW, parties, abs(item.left), item.asset, checkers=(TREASURER,))
 

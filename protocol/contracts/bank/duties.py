@@ -3,10 +3,14 @@
 *Source*: docs/internals/bank.md#who-signs.
 """
 
+from dataclasses import replace
+
 from protocol.contracts.acts import Act, DutyKind, Step
+from protocol.contracts.allocation import describe_reclaim
 from protocol.contracts.bank.own_rows import Share, list_shares, list_signers_above_limit
-from protocol.contracts.bank.records import Item, Target, TargetKind, get_item, get_linked
-from protocol.contracts.ledger.chart import Chart
+from protocol.contracts.bank.records import ITEMS, MOVES, Item, Target, TargetKind, get_item, get_linked
+from protocol.contracts.ledger.chart import Chart, PostingCode
+from protocol.contracts.members.records import get_member
 from protocol.types import Address
 from protocol.vm.context import Context
 
@@ -42,8 +46,11 @@ def describe_assignment(ctx: Context, item: Item, target: Target, amount: int) -
     return (describe_credit if is_credit else describe_record)(item.asset, amount, parties)
 
 
-def describe_reopening(ctx: Context, item: Item) -> Act:
-    """Describe taking an item back into suspense, which credits the target of a debit."""
+def describe_reopening(ctx: Context, number: int, item: Item) -> Act:
+    """Describe taking an item back into suspense, which credits the target of a debit.
+
+    The money of a credit to a member is on hold while the request waits.
+    """
     target, amount, is_debit = item.target, abs(item.left), item.amount < 0
     if is_debit and (target.kind, target.number) == (TargetKind.GENERAL, Chart.INVESTMENTS):
         return Act(DutyKind.RESOLUTION, (), amount, item.asset)  # Two could then write the investment off.
@@ -51,7 +58,13 @@ def describe_reopening(ctx: Context, item: Item) -> Act:
         target = get_item(ctx.view, item.other).target
     shares = list_shares(ctx.view, item.account, target, amount)
     parties = _list_parties(ctx, item.asset, shares)
-    return (describe_credit if is_debit and shares else describe_record)(item.asset, amount, parties)
+    act = (describe_credit if is_debit and shares else describe_record)(item.asset, amount, parties)
+    if is_debit or not item.member:
+        return act
+    stored = MOVES.get(ctx.view, MOVES.key(number))
+    moves, code = () if stored is None else stored.moves, PostingCode.BANK_REVERSED
+    owner = get_member(ctx.view, item.member).account
+    return replace(act, reclaim=describe_reclaim(ITEMS.key(number), owner, item.asset, moves, amount, code))
 
 
 def _list_parties(ctx: Context, asset: int, shares: list[Share]) -> tuple[Address, ...]:

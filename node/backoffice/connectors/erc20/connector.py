@@ -1,4 +1,4 @@
-"""Turn the final transfers of a token account into entries, and confirm its balance for each past day."""
+"""Turn the final transfers of a token account into entries, and check its balance for each past day."""
 
 import ssl
 from collections.abc import Callable, Sequence
@@ -122,7 +122,7 @@ def _make_entries(
 
 
 def _confirm_last_day(work: TokenWork, cursor: _Cursor, scale: int) -> tuple[Value, ...]:
-    """Return the call that reconciles the last day on which no transfer can still become final."""
+    """Return the call that checks the last day on which no transfer can still become final."""
     block, balance = cursor.position
     assert block is not None, "a complete reading ends at a block"
     day = compute_day(block.time, work.utc_offset) - 1

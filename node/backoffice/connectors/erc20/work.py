@@ -36,7 +36,8 @@ class ClaimWork(_Form):
 class TokenWork(_Form):
     """A token account as its connector sees it; `decimals` are those of the currency in the books.
 
-    `reconciled_day` is the start day until a day has been reconciled.
+    `reconciled_day` is the last day that officers have reconciled or the connector has checked, or else the
+    start day.
     """
 
     token: TokenAccount

@@ -5,13 +5,14 @@ from typing import Annotated, TypeAlias
 import msgspec
 
 from node.backoffice.bank.payers import Payers
+from node.backoffice.bank.suggestions import Suggestion
 from node.backoffice.bank.targets import describe_target, find_member_of, write_reference
 from node.backoffice.directory.search import SearchIndex
 from node.client.json_values import choice_json
 from node.common.i18n.message import Translator
 from node.gateway.schemas import Form
 from node.gateway.service import Call
-from protocol.contracts.bank.records import Target, TargetKind
+from protocol.contracts.bank.records import Item, Target, TargetKind
 from protocol.vm.view import View
 
 MinorUnits: TypeAlias = Annotated[
@@ -31,6 +32,18 @@ class BankTarget(Form):
     text: str
 
 
+class SuggestedTarget(Form):
+    """A target for an assignment.
+
+    `reason` is statement, reference, account, phone, name, number, transit or reversal.
+    """
+
+    target: str
+    member: int | None
+    reason: str
+    text: str
+
+
 def write_target(call: Call, view: View, account: int, target: Target, amount: int) -> BankTarget:
     """Write the target of a signed amount."""
     return BankTarget(
@@ -39,6 +52,14 @@ def write_target(call: Call, view: View, account: int, target: Target, amount: i
         find_member_of(view, account, target) or None,
         write_reference(target),
         describe_target(view, account, target, amount, Translator(call.language)),
+    )
+
+
+def write_suggestion(call: Call, view: View, item: Item, suggestion: Suggestion) -> SuggestedTarget:
+    """Write a suggested target as an assignment names it."""
+    target = write_target(call, view, item.account, suggestion.target, item.left)
+    return SuggestedTarget(
+        target.reference or f"transit:{target.number}", target.member, suggestion.reason, target.text
     )
 
 

@@ -10,7 +10,7 @@ from node.backoffice.bank.assignments import TARGETS_MAX, plan_assignment
 from node.backoffice.bank.matching import list_open_items
 from node.backoffice.bank.payer_notes import PayerNotes
 from node.backoffice.bank.progress import map_pending_assignments
-from node.backoffice.bank.suggestions import Suggestion, suggest
+from node.backoffice.bank.suggestions import suggest
 from node.backoffice.directory.reading import find_member_number
 from node.backoffice.payroll.open_items import explain_open_item
 from node.gateway.calls_to_sign import CallToSign, write_call
@@ -19,12 +19,19 @@ from node.gateway.dispatch import Method
 from node.gateway.method_access import Access, Log
 from node.gateway.methods.officers import AssetParams
 from node.gateway.methods.param_types import Params
-from node.gateway.methods.staff.bank_forms import BankTarget, MinorUnits, Offset, open_payers, write_target
+from node.gateway.methods.staff.bank_forms import (
+    BankTarget,
+    MinorUnits,
+    Offset,
+    SuggestedTarget,
+    open_payers,
+    write_suggestion,
+    write_target,
+)
 from node.gateway.permissions.office_reads import log_reading
 from node.gateway.permissions.offices import BANKING
 from node.gateway.schemas import Form
 from node.gateway.service import Call
-from protocol.contracts.bank.records import Item
 from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.member_claims import count_claim
 from protocol.contracts.teller.records import DEBTORS
@@ -54,15 +61,6 @@ class AssignmentParams(Params):
 
     item: Annotated[int, msgspec.Meta(ge=1, lt=1 << 48)]
     targets: Annotated[list[AssignedTo], msgspec.Meta(min_length=1, max_length=TARGETS_MAX)]
-
-
-class SuggestedTarget(Form):
-    """A target for an assignment. `reason` is reference, account, phone, name, number or transit."""
-
-    target: str
-    member: int | None
-    reason: str
-    text: str
 
 
 class OpenItem(Form):
@@ -148,7 +146,7 @@ async def get_open_items(call: Call, params: OpenItemsParams) -> OpenItems:
                 OpenItem(
                     *(number, item.account, int(item.open_class), item.day, max(0, today - item.day)),
                     *(str(item.left), bool(item.key), party, party_account, text),
-                    [_write_suggestion(call, view, item, one) for one in suggested],
+                    [write_suggestion(call, view, item, one) for one in suggested],
                     requests.get(number),
                 )
             )
@@ -166,13 +164,6 @@ def _walk_claims(view: View, asset: int, today: int) -> Iterator[OpenClaim]:
         if owed := count_claim(view, account, asset):
             member = find_member_number(view, account) or 0
             yield OpenClaim(member, str(owed), debtor.since, max(0, today - debtor.since))
-
-
-def _write_suggestion(call: Call, view: View, item: Item, suggestion: Suggestion) -> SuggestedTarget:
-    target = write_target(call, view, item.account, suggestion.target, item.left)
-    return SuggestedTarget(
-        target.reference or f"transit:{target.number}", target.member, suggestion.reason, target.text
-    )
 
 
 async def preview_assignment(call: Call, params: AssignmentParams) -> AssignmentPreview:

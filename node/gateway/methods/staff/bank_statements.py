@@ -8,10 +8,17 @@ from typing import Annotated, Any, Final, Literal
 import msgspec
 
 from node.backoffice.bank.approval import check_copy
+from node.backoffice.bank.assigned_lines import (
+    ASSIGNED,
+    assign_lines,
+    list_waiting_members,
+    read_filed,
+    read_typed,
+)
 from node.backoffice.bank.batches import Draft, Line, build_batch
 from node.backoffice.bank.downloads import Expected, read_files
 from node.backoffice.bank.list_files import ListFiles
-from node.backoffice.bank.payer_notes import STATEMENT_FILES_MAX, draft_notes
+from node.backoffice.bank.payer_notes import STATEMENT_FILES_MAX, PayerNote, draft_notes, make_note
 from node.backoffice.bank.progress import (
     PendingStatement,
     find_unfinished,
@@ -19,6 +26,7 @@ from node.backoffice.bank.progress import (
     make_next_post,
 )
 from node.backoffice.directory.reading import list_directory_nodes
+from node.backoffice.directory.search import SearchIndex
 from node.client.json_values import choice_json, from_hex, to_hex
 from node.client.statements.model import Options
 from node.common.i18n.message import _
@@ -32,28 +40,26 @@ from node.gateway.methods.directory_uploads import PART_BYTES_MAX, store_draft
 from node.gateway.methods.param_types import HeightParam, Params
 from node.gateway.methods.staff.bank_forms import (
     AccountNumber,
-    BankTarget,
     MinorUnits,
     Offset,
     open_payers,
-    write_target,
 )
+from node.gateway.methods.staff.bank_lines import LineWriter, StatementLine
 from node.gateway.methods.staff.long_reports import REPORT_WAIT_SECONDS, TICKET_TEXT
 from node.gateway.permissions.offices import BANKING
 from node.gateway.schemas import Form
 from node.gateway.service import Call
-from protocol import codec
 from protocol.contracts.assets.custody import compute_books
 from protocol.contracts.assets.records import get_asset
 from protocol.contracts.bank.records import ACCOUNTS, RECONCILIATIONS, AccountKind, LinkedAccount
 from protocol.contracts.bank.statements import import_statement
-from protocol.contracts.controls.requests import approve
+from protocol.contracts.controls.requests import approve, list_needs, summarise_needs
 from protocol.types import Address
-from protocol.vm.records import replace, to_value
+from protocol.vm.records import replace
 from protocol.vm.view import View
 
 LINES_MAX: Final = 500
-"""Lines of one answer."""
+"""Lines of one answer, and lines that one statement assigns."""
 
 
 class StatementFileParams(Params):
@@ -77,10 +83,18 @@ class _FilesParams(Params, kw_only=True):
     offset: Offset = 0
 
 
+class LineAssignment(Params):
+    """The key of an unmatched entry, and its target as an officer types it."""
+
+    entry: Annotated[str, msgspec.Meta(pattern="^0x[0-9a-f]{32}$")]
+    to: Annotated[str, msgspec.Meta(max_length=100)]
+
+
 class StatementPreviewParams(_FilesParams, kw_only=True):
     """An account, and uploaded files with the options for reading them."""
 
     account: AccountNumber
+    assignments: Annotated[list[LineAssignment], msgspec.Meta(max_length=LINES_MAX)] | None = None
 
 
 class StatementCheckParams(_FilesParams, kw_only=True):
@@ -93,25 +107,6 @@ class BankAccountParams(Params):
     """A linked account."""
 
     account: AccountNumber
-
-
-class StatementLine(Form):
-    """A new entry, or a part of the entry before it.
-
-    `rule` is reversal, payout, reference, transit, payer, rule or charge; parts for an entry that is split;
-    and none or undecided for money that waits in suspense. `row` is its encoded row in the list, if it has
-    one, and the rows stand there in the order of `place`.
-    """
-
-    place: int
-    row: str | None
-    day: int
-    amount: str
-    is_part: bool
-    party: str
-    text: str
-    rule: str
-    target: BankTarget
 
 
 class StatementGap(Form):
@@ -129,10 +124,10 @@ class MisdirectedEntry(Form):
 
 
 class StatementBatch(Form):
-    """The batch of some files. `books` includes its entries, and the unmatched lines come first.
+    """The batch of some files. `books` includes its entries, and unmatched and assigned lines come first.
 
     Sign `calls`, and in the same transaction file those of `request`. Both are empty if there is nothing to
-    import, or a gap that was not accepted.
+    import, or a gap that was not accepted. `waitingMembers` are signers whose own lines will wait for others.
     """
 
     account: int
@@ -151,6 +146,7 @@ class StatementBatch(Form):
     is_needed: bool
     gap: StatementGap | None
     misdirected: list[MisdirectedEntry]
+    waiting_members: list[int]
     line_count: int
     lines: list[StatementLine]
     calls: list[CallToSign]
@@ -165,11 +161,12 @@ class StatementPreview(Form):
 
 
 class PendingImport(Form):
-    """A statement that waits for approval."""
+    """A statement that waits for approval. `missing` counts the signatures that it lacks."""
 
     request: int
     maker: str
     approvals: list[str]
+    missing: int
     filed: int
     rows: int
     credits: str
@@ -240,12 +237,15 @@ class _Built:
 
     draft: Draft
     lines: list[tuple[int, Line]]
+    index: SearchIndex
+    waiting_members: list[int]
     calls: tuple[list[CallToSign], list[CallToSign]] | None = None
 
 
 async def _build(
-    call: Call, params: _FilesParams, account: int, until: int | None
+    call: Call, params: _FilesParams, account: int, typed: dict[bytes, str], pending: PendingStatement | None
 ) -> tuple[int, _Built | None]:
+    """Build a batch with the targets that its maker types, or with those of a statement that waits."""
     index = await load_index(call)
     with call.view() as view:
         _get_account(view, account)
@@ -260,6 +260,8 @@ async def _build(
     digests = tuple(dict.fromkeys(map(from_hex, params.files)))
     files = [call.service.statements.get(officer, digest) for digest in digests]
     closing = None if params.closing is None else int(params.closing)
+    until = None if pending is None else pending.statement.last_day
+    signers = [] if pending is None else [pending.request.maker, *pending.request.approvals]
 
     def build() -> _Built:
         with call.store.view() as state:
@@ -268,11 +270,24 @@ async def _build(
         expected = Expected(terms.name, terms.kind, terms.numbers, asset.symbol, asset.decimals)
         download = read_files(files, options, expected, closing)
         with call.store.view() as state:
-            draft = build_batch(View(state), account, download, open_payers(call, View(state), index), until)
-        return _Built(draft, sorted(enumerate(draft.lines), key=lambda one: not one[1].is_unmatched))
+            view = View(state)
+            draft = build_batch(view, account, download, open_payers(call, view, index), until)
+            if pending is None:
+                targets = read_typed(view, draft, typed)
+            else:
+                targets = read_filed(
+                    pending.statement, call.service.directory.open_files(view), _open_lists(call)
+                )
+            draft = assign_lines(view, draft, targets)
+            waiting = list_waiting_members(view, draft, signers if officer is None else [*signers, officer])
+        lines = sorted(
+            enumerate(draft.lines), key=lambda one: (not one[1].is_unmatched, one[1].match.rule != ASSIGNED)
+        )
+        return _Built(draft, lines, index, waiting)
 
     ticket = call.height if params.ticket is None else min(params.ticket, call.height)
-    name = ("statement", officer, account, digests, options, closing, until, ticket)
+    choices = tuple(typed.items()) if pending is None else pending.number
+    name = ("statement", officer, account, digests, options, closing, choices, ticket)
     return ticket, await call.service.report_worker.make_report(name, build, REPORT_WAIT_SECONDS)
 
 
@@ -283,11 +298,25 @@ async def _keep_list(call: Call, draft: Draft) -> None:
         raise RpcFailure("statement.no_space") from failure
 
 
+def _list_notes(draft: Draft) -> list[PayerNote]:
+    """List the assigned lines first, since an approver at another node needs all of their targets."""
+    return [
+        *[
+            make_note(one.key, one.piece, one.match.target)
+            for one in draft.lines
+            if one.match.rule == ASSIGNED
+        ],
+        *[make_note(one.key, one.piece) for one in draft.lines if one.is_unmatched],
+        *[make_note(one.key, one.piece) for one in draft.still_open],
+    ]
+
+
 async def preview_statement(call: Call, params: StatementPreviewParams) -> StatementPreview:
     """Build the batch of some files, and keep its list and what it says of unmatched entries."""
     with call.view() as view:
         waiting = [one for one in list_pending_statements(view) if one.account == params.account]
-    ticket, built = await _build(call, params, params.account, None)
+    typed = {from_hex(one.entry): one.to for one in params.assignments or ()}
+    ticket, built = await _build(call, params, params.account, typed, None)
     if built is None:
         return StatementPreview(ticket, None)
     draft = built.draft
@@ -297,11 +326,7 @@ async def preview_statement(call: Call, params: StatementPreviewParams) -> State
         raise RpcFailure("statement.pending", request=waiting[0].number)
     if built.calls is None:
         await _keep_list(call, draft)
-        unmatched = [(one.key, one.piece) for one in draft.lines if one.is_unmatched]
-        has_notes = has_directory(call)
-        notes = draft_notes(
-            [*unmatched, *[(one.key, one.piece) for one in draft.still_open]] if has_notes else []
-        )
+        notes = draft_notes(_list_notes(draft) if has_directory(call) else [])
         calls = (await store_draft(call, notes)).calls if notes.items else []
         files = (
             *dict.fromkeys(map(from_hex, params.files)),
@@ -319,7 +344,7 @@ async def check_statement(call: Call, params: StatementCheckParams) -> Statement
     if not found:
         raise RpcFailure("statement.no_request", request=params.request)
     (pending,) = found
-    ticket, built = await _build(call, params, pending.account, pending.statement.last_day)
+    ticket, built = await _build(call, params, pending.account, {}, pending)
     if built is None:
         return StatementPreview(ticket, None)
     with call.view() as view:
@@ -338,17 +363,8 @@ def _write_batch(
 ) -> StatementBatch:
     draft, statement = built.draft, built.draft.statement
     with call.view() as view:
-        lines = [
-            StatementLine.of(
-                line.piece,
-                place=place,
-                row=None if (row := line.row) is None else codec.encode(to_value(row)),
-                is_part=line.is_part,
-                rule=line.match.rule,
-                target=write_target(call, view, draft.account, line.match.target, line.piece.amount),
-            )
-            for place, line in built.lines[offset : offset + LINES_MAX]
-        ]
+        writer = LineWriter(call, view, draft, open_payers(call, view, built.index))
+        lines = [writer.write(place, line) for place, line in built.lines[offset : offset + LINES_MAX]]
         asset = _get_account(view, draft.account).terms.asset
     return StatementBatch.of(
         statement,
@@ -364,6 +380,7 @@ def _write_batch(
         is_needed=draft.is_needed,
         gap=None if draft.gap is None else StatementGap.of(draft.gap),
         misdirected=[MisdirectedEntry.of(one) for one in draft.misdirected[:LINES_MAX]],
+        waiting_members=built.waiting_members,
         line_count=len(draft.lines),
         lines=lines,
         calls=calls,
@@ -392,19 +409,20 @@ async def list_accounts(call: Call, params: NoParams) -> list[LinkedAccountState
                 kind=choice_json(AccountKind, linked.terms.kind),
                 books=compute_books(view, linked.holder, linked.terms.asset),
                 reconciled_day=None if newest is None else newest.day,
-                pending=_write_pending(call, waiting[number]) if number in waiting else None,
+                pending=_write_pending(call, view, waiting[number]) if number in waiting else None,
                 posting=posting,
             )
             found.append(state)
     return found
 
 
-def _write_pending(call: Call, pending: PendingStatement) -> PendingImport:
+def _write_pending(call: Call, view: View, pending: PendingStatement) -> PendingImport:
     return PendingImport.of(
         pending.statement,
         request=pending.number,
         maker=call.name(pending.request.maker),
         approvals=list(map(call.name, pending.request.approvals)),
+        missing=summarise_needs(list_needs(view, pending.number))[0],
         filed=pending.request.filed,
         rows=pending.statement.listing.rows,
     )
@@ -437,6 +455,7 @@ _TEXTS: Final = {
     "closing": "the bank's balance after the last entry, for files without a balance",
     "difference": "the accepted difference: the closing balance less the books",
     "offset": "of the first line",
+    "assignments": "each with a line's `entry`, and `to` as for coop bank assign, or reverse-entry:ENTRY",
 }
 METHODS: tuple[Method[Any], ...] = (
     Method(
@@ -460,7 +479,7 @@ METHODS: tuple[Method[Any], ...] = (
         StatementPreview,
         "The new entries of uploaded files with their matches, and the calls that file them for approval.",
         preview_statement,
-        (*_ERRORS, "statement.pending", "directory.no_space", "directory.upload_quota"),
+        (*_ERRORS, "statement.pending", "assignment.refused", "directory.no_space", "directory.upload_quota"),
         Scope.SUBMIT,
         _TEXTS,
         access=Access(offices=BANKING),

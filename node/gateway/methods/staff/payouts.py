@@ -1,6 +1,6 @@
 """The tab Pay-outs of the screen Bank, and `coop bank payout`: what waits, and the file for the bank."""
 
-from typing import Any
+from typing import Any, cast
 
 from node.backoffice.controls.queue import Item
 from node.backoffice.payouts.orders import Payer
@@ -12,11 +12,20 @@ from node.gateway.dispatch import Method, NoParams
 from node.gateway.method_access import Access, Log
 from node.gateway.methods.param_types import Number, Params
 from node.gateway.methods.payouts import PayoutSummary, Typed, refusing, write_payout
-from node.gateway.permissions.offices import BANKING, BOOKKEEPER, TREASURER
+from node.gateway.permissions.offices import BANKING, BOARD, BOOKKEEPER, MANAGER, TREASURER
 from node.gateway.schemas import Form
 from node.gateway.service import Call
+from protocol import codec
 from protocol.contracts.bank.payout_records import BATCH_PAYOUTS_MAX, PAYOUT_COUNTER, PayoutBatchState
 from protocol.contracts.bank.references import format_reference
+from protocol.vm.contract import Versions
+
+
+class PinnedVersion(Form):
+    """The version of a contract under which a request was filed, which is part of the request's hash."""
+
+    contract: int
+    version: int
 
 
 class PayoutApproval(Form):
@@ -26,6 +35,7 @@ class PayoutApproval(Form):
     maker: str
     eligible: list[str]
     missing: int
+    versions: list[PinnedVersion]
 
 
 class PayoutLine(PayoutSummary):
@@ -74,7 +84,9 @@ def _write_approval(call: Call, item: Item | None) -> PayoutApproval | None:
     if item is None:
         return None
     eligible = [call.name(one) for one in item.eligible]
-    return PayoutApproval(item.number, call.name(item.maker), eligible, item.missing or 0)
+    pins, __ = cast("tuple[Versions, object]", codec.decode_own(item.program))
+    versions = [PinnedVersion(*pin) for pin in pins]
+    return PayoutApproval(item.number, call.name(item.maker), eligible, item.missing or 0, versions)
 
 
 def _write_lines(call: Call, lines: list[Line]) -> list[PayoutLine]:
@@ -173,7 +185,7 @@ METHODS: tuple[Method[Any], ...] = (
         "file can be written.",
         write_file,
         (*UNAVAILABLE, "payout.refused"),
-        access=Access(offices=(BOOKKEEPER, TREASURER), log=Log.ALWAYS),
+        access=Access(offices=(BOOKKEEPER, TREASURER, MANAGER, BOARD), log=Log.ALWAYS),
         param_texts={
             "batch": "number of the pay-out batch",
             "format": "pain.001 or csv; by default pain.001 for a bank account that lists no CSV columns",

@@ -36,8 +36,9 @@ class Machine:
         return address_of_key(open_key(self.home).public_key)
 
     def appoint(self, account):
-        """Have the board resolve that this key is the connector of a linked account."""
-        assert self.town.coop.resolve(c("bank.appoint_connector", account, self.address))[1] == 0
+        """Have the board resolve that this key is the connector of a linked account; two days pass."""
+        coop = self.town.coop
+        coop.checked(coop.directors[-1], c("bank.appoint_connector", account, self.address))
 
     def stop(self):
         self.stack.close()

@@ -13,6 +13,8 @@ import pytest
 from node.backoffice.directory.details import Contacts, Details
 from protocol.contracts.bank.keys import digest_number
 from protocol.contracts.bank.records import AccountKind, AccountTerms, Rule
+from protocol.contracts.directory.entries import find_entry
+from protocol.contracts.directory.records import EntryKind
 from protocol.contracts.ledger.books import find_balance, list_balances
 from protocol.vm.records import to_value
 from protocol.vm.view import View
@@ -140,6 +142,16 @@ def found_bank_month(path):
     return coop
 
 
+def sign_contacts(coop, one):
+    """Have two officers sign a member's contact details as they are, so that they identify a payer."""
+    commitment = find_entry(View(coop.state), one.address, EntryKind.CONTACTS).commitment
+    calls = (
+        c("directory.propose_contacts", one, commitment),
+        c("directory.set_contacts", one, commitment, commitment),
+    )
+    coop.do(coop.registrar, *calls, beside=coop.directors[:1])
+
+
 def enter_members(town):
     """Give the members of the example a record. Member 14 has a known account, and all have a phone."""
     people = {}
@@ -148,6 +160,7 @@ def enter_members(town):
         contacts = Contacts((f"0711 0000{number}",), accounts=(known,) if known else ())
         people[member(number)] = (Details(f"Member {name}"), contacts)
     town.keeper = fill_directory(town.gateway, town.coop, people)
+    sign_contacts(town.coop, member(14))
     return town
 
 

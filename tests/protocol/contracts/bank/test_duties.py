@@ -279,3 +279,12 @@ def test_founders_import_a_statement_before_any_election():
     assert coop.file(first, [second], import_call(statement))[1] == 0
     post_parts(coop, 1, parts, first)
     assert current(coop, member) == before + 12_000_00
+
+
+def test_filing_the_correction_of_a_credit_holds_its_amount(coop):
+    wrong, before = coop.members[20], current(coop, coop.members[20])
+    import_rows(coop, [entry := row(coop, 15_000_00, to_member(coop, wrong))])
+    number, _ = coop.file(coop.bookkeeper, (), c("bank.reopen", item_of(coop, entry)))
+    assert paying_out.money(coop, wrong) == (before + 15_000_00, 15_000_00)
+    coop.approve(coop.manager, number)
+    assert paying_out.money(coop, wrong) == (before, 0)

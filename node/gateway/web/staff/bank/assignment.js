@@ -1,31 +1,18 @@
 // Assigning an open item by hand, and correcting where posted money went. A second officer approves both.
 import { act } from '../../act.js';
-import { amountField, choice, clearDraft, draft, form, signButton, write } from '../../controls.js';
-import { h, reload } from '../../dom.js';
+import { amountField, clearDraft } from '../../controls.js';
+import { h } from '../../dom.js';
 import { dateOfDay, t } from '../../i18n.js';
-import { inCurrency } from '../../me.js';
 import { amount, parseAmount, price } from '../../money.js';
 import { facts } from '../../parts.js';
 import { ask, call } from '../../rpc.js';
 import { banner, panel } from '../parts.js';
-import { loadPeople, memberPicker, personText, pickedMember } from '../people.js';
-import { selectField, selected } from '../reports/fields.js';
-import { holds } from '../user.js';
+import { loadPeople, personText, pickedMember } from '../people.js';
+import { mayPrepare } from './roles.js';
+import { loadChoices, pickMember, suggestionList, targetForm } from './target_form.js';
 import { writeRequest } from './upload.js';
 
-const CLASSES = { credit: [4090, 2110, 1030], debit: [5020, 2110, 1030] };
 const RECENT_ITEMS_MAX = 20;
-/** What stands in the place of a member who is needed and was not chosen. */
-const MISSING = null;
-
-const mayAssign = () => holds('bookkeeper', 'treasurer', 'board');
-
-const pickMember = (wrong) => memberPicker({ name: 'member', label: t('bank.way.member'), choose: reload, wrong });
-
-async function listBudgetLines() {
-  const funds = inCurrency(await call('treasury_funds', { after: 0 }));
-  return (await Promise.all(funds.map(({ fund }) => call('treasury_budget', { fund })))).flat();
-}
 
 async function listRecentItems(member) {
   let [items, page] = [[], []];
@@ -43,13 +30,8 @@ async function listRecentItems(member) {
 export async function loadAssignment(item, listed) {
   const member = pickedMember('member');
   if (!item) return { recent: member?.member && (await listRecentItems(member.member)) };
-  const { stored, own } = await ask({
-    stored: !listed && ['bank_item', { item }],
-    'own?': member && ['bank_getReferences', { address: member.address }],
-  });
-  const found = listed ?? (stored && { ...stored, suggestions: [] });
-  const lines = found && BigInt(found.amount) < 0n ? await listBudgetLines() : [];
-  return { item, found, references: own?.references ?? [], lines };
+  const { stored } = await ask({ stored: !listed && ['bank_item', { item }] });
+  return { item, ...(await loadChoices(listed ?? (stored && { ...stored, suggestions: [] }))) };
 }
 
 async function assign(item, to, sum) {
@@ -68,48 +50,12 @@ async function assign(item, to, sum) {
   await act(writeRequest(preview), { say, more, done: clearDraft });
 }
 
-const suggestion = (item, { target, member, reason, text }) =>
-  h(
-    'li',
-    h('span', h('b', member ? personText(member) : text), h('p.soft.small', t(`bank.reason.${reason}`))),
-    signButton(t('bank.useSuggestion'), () => assign(item, target), 'second'),
-  );
-
-/** The fields that choose a target in the chosen way, and how to read the target from them. */
-function targetFields(way, { found, references, lines }) {
-  if (way === 'reference') {
-    const field = { name: 'to', label: t('bank.reference'), read: (typed) => typed || null, wrong: t('needed') };
-    return { fields: [field], read: ({ to }) => to };
-  }
-  const classes = CLASSES[BigInt(found.amount) < 0n ? 'debit' : 'credit'];
-  const options =
-    way === 'member'
-      ? references.map((one) => [one.reference, t(`bank.purpose.${one.kind}`, one)])
-      : [
-          ...classes.map((code) => [String(code), `${code} ${t(`bank.class.${code}`)}`]),
-          ...lines.map(({ name }) => [`line:${name}`, t('bank.budgetLine', { name })]),
-        ];
-  const wrong = draft.member === MISSING && t('bank.chooseMember');
-  const picker = way === 'member' && pickMember(wrong);
-  const label = t(way === 'member' ? 'bank.purpose' : 'bank.way.account');
-  const isReady = options.length > 0 && (way !== 'member' || pickedMember('member'));
-  return {
-    fields: [picker, isReady && selectField(`${way}Target`, label, options)],
-    read: () => isReady && selected(`${way}Target`, options),
-  };
-}
-
 function assignmentForm(chosen) {
-  const way = draft.way ?? (BigInt(chosen.found.amount) < 0n ? 'account' : 'member');
-  const ways = ['member', 'account', 'reference'].map((one) => [one, t(`bank.way.${one}`)]);
-  const { fields, read } = targetFields(way, chosen);
   const part = {
     ...amountField('part', t('bank.partAmount')),
     read: (typed) => (typed ? parseAmount(typed) || null : undefined),
   };
-  const submit = (values) => (read(values) ? assign(chosen.item, read(values), values.part) : write('member', MISSING));
-  const choose = (one) => (write('way', one), reload());
-  return form([choice(t('bank.assignTo'), ways, way, choose), ...fields, part], t('bank.assign'), submit);
+  return targetForm(chosen, (to, values) => assign(chosen.item, to, values.part), part);
 }
 
 /** @param {any} chosen what `loadAssignment` has returned for an item */
@@ -132,22 +78,13 @@ export function assignmentCard(chosen) {
     text && h('p.quote.entry-text', text),
     pending
       ? banner('warn', t('bank.assignmentWaits'), pending)
-      : mayAssign() && [
-          suggestions.length > 0 && [
-            h('h3', t('bank.suggestions')),
-            h(
-              'ul.lines.suggestions',
-              suggestions.map((one) => suggestion(item, one)),
-            ),
-          ],
-          assignmentForm(chosen),
-        ],
+      : mayPrepare() && [suggestionList(suggestions, (to) => assign(item, to)), assignmentForm(chosen)],
   );
 }
 
 /** @param {{recent?: any[]}} chosen */
 export function correctionCard({ recent }) {
-  if (!mayAssign()) return panel(t('bank.aboutItems'), null, h('p', t('bank.aboutItems.note')));
+  if (!mayPrepare()) return panel(t('bank.aboutItems'), null, h('p', t('bank.aboutItems.note')));
   const line = ({ item, day, amount: sum }) =>
     h('li', h('a', { href: `#bank/items/${item}` }, dateOfDay(day)), h('span.num', amount(sum)));
   return [

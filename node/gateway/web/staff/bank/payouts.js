@@ -13,7 +13,7 @@ import { sha256 } from '../../sha256.js';
 import { list } from '../list.js';
 import { badge, banner, panel } from '../parts.js';
 import { personText } from '../people.js';
-import { holds } from '../user.js';
+import { mayPrepare } from './roles.js';
 import { checkButton } from './payout_check.js';
 
 const TONES = { requested: 'plain', approved: 'plain', sent: 'plain', unknown: 'warn', paid: 'good' };
@@ -21,7 +21,6 @@ const TEXT_BYTES_MAX = 100;
 
 export const load = () => ask({ work: ['payout_getWork'], versions: ['registry_versions'] });
 
-const isPreparer = () => holds('bookkeeper', 'treasurer');
 /** @returns {import('../../calls.js').Call} */
 const approvalOf = ({ asset }, batch, sum) => ['bank.approve_payout_batch', { batch, asset, total: sum }];
 const failureOf = ({ payout }) => ['bank.fail_payout', { payout }];
@@ -32,18 +31,18 @@ const slipOf = (key, gaps) => ({
 });
 
 /** Approve a request by the digest of a call that is built here, so that it can be no other. */
-const approve = ({ request }, wanted, versions, slip) =>
+const approve = ({ request, versions }, wanted, slip) =>
   act([['controls.approve', { request, hash: sha256(encodeProgram([wanted], versions)) }]], slip);
 
-function failButton(line, versions) {
+function failButton(line) {
   const slip = slipOf('fail', { reference: line.reference, sum: price(line.amount), who: personText(line.owner) });
   if (line.failure?.eligible.includes(me.address))
-    return signButton(t('payouts.fail.confirm'), () => approve(line.failure, failureOf(line), versions, slip), 'link');
+    return signButton(t('payouts.fail.confirm'), () => approve(line.failure, failureOf(line), slip), 'link');
   if (line.failure) return badge(t('payouts.fail.waits'), 'warn');
-  return line.canFail && isPreparer() && signButton(t('payouts.fail'), () => act([failureOf(line)], slip), 'link');
+  return line.canFail && mayPrepare() && signButton(t('payouts.fail'), () => act([failureOf(line)], slip), 'link');
 }
 
-function lineList(id, title, lines, versions) {
+function lineList(id, title, lines) {
   const isStuck = (one) => ['requested', 'approved'].includes(one.state) && !one.isReady;
   const state = (one) => t(isStuck(one) ? 'payouts.stuck' : `payouts.state.${one.state}`);
   const tone = (one) => (isStuck(one) ? 'warn' : (TONES[one.state] ?? 'bad'));
@@ -54,7 +53,7 @@ function lineList(id, title, lines, versions) {
     { key: 'details', label: t('payouts.to'), value: (one) => sayDestination(one.details) },
     { key: 'state', label: t('payouts.state'), value: state, cell: (one) => badge(state(one), tone(one)) },
     { key: 'amount', label: t('amount'), kind: 'amount' },
-    { key: 'actions', label: t('till.actions'), kind: 'actions', cell: (one) => failButton(one, versions) },
+    { key: 'actions', label: t('till.actions'), kind: 'actions', cell: (one) => failButton(one) },
   ];
   return [
     list({ id, title, columns, rows: lines, key: (one) => one.payout, empty: t('payouts.noRequests') }),
@@ -76,8 +75,8 @@ function requestsPanel(account, { work, versions }) {
   const title = t('payouts.requestsFor', { account: account.name });
   return panel(
     title,
-    ready.length > 0 && isPreparer() ? signButton(t('payouts.make'), make) : t('statement.currency', { symbol: symbol() }),
-    lineList(`requests-${account.account}`, title, account.requests, versions),
+    ready.length > 0 && mayPrepare() ? signButton(t('payouts.make'), make) : t('statement.currency', { symbol: symbol() }),
+    lineList(`requests-${account.account}`, title, account.requests),
   );
 }
 
@@ -107,11 +106,11 @@ function fileButton(account, batch) {
   return askButton(t(batch.sent ? 'payouts.again' : 'payouts.send'), fields, submit, batch.sent ? 'quiet' : 'main');
 }
 
-function batchButton(account, batch, versions) {
+function batchButton(account, batch) {
   const { approval, reference, payouts } = batch;
   if (!approval) {
     const isWritable = !batch.sent || payouts.every((one) => ['sent', 'unknown'].includes(one.state));
-    return isPreparer() && isWritable && fileButton(account, batch);
+    return mayPrepare() && isWritable && fileButton(account, batch);
   }
   const slip = slipOf('approve', { reference, n: payouts.length, sum: price(batch.total), account: account.name });
   const reject = () => act([['controls.reject', { request: approval.request }]], slipOf('reject', { reference }));
@@ -119,18 +118,18 @@ function batchButton(account, batch, versions) {
   const wanted = approvalOf(account, batch.batch, batch.total);
   return (
     approval.eligible.includes(me.address) &&
-    signButton(t('payouts.approve'), () => approve(approval, wanted, versions, slip))
+    signButton(t('payouts.approve'), () => approve(approval, wanted, slip))
   );
 }
 
-function batchPanel(account, batch, versions) {
+function batchPanel(account, batch) {
   const title = t('payouts.batch', { reference: batch.reference, sum: price(batch.total) });
   const gaps = { n: batch.approval?.missing, time: batch.sent && date(batch.sent, 'hour'), account: account.name };
   return panel(
     title,
-    batchButton(account, batch, versions),
+    batchButton(account, batch),
     h('p', t(`payouts.batch.${batch.state}`, gaps)),
-    lineList(`batch-${batch.batch}`, title, batch.payouts, versions),
+    lineList(`batch-${batch.batch}`, title, batch.payouts),
     batch.sent && checkButton(batch),
   );
 }
@@ -141,13 +140,13 @@ export function view(data) {
   if (!accounts.length) return h('p.empty', t('payouts.noChannel'));
   const singles = ({ account, name, singles: lines }) => {
     const title = t('payouts.singles', { account: name });
-    return lines.length > 0 && panel(title, null, lineList(`singles-${account}`, title, lines, data.versions));
+    return lines.length > 0 && panel(title, null, lineList(`singles-${account}`, title, lines));
   };
   return h(
     'div.stack',
     accounts.map((account) => [
       requestsPanel(account, data),
-      account.batches.map((batch) => batchPanel(account, batch, data.versions)),
+      account.batches.map((batch) => batchPanel(account, batch)),
       singles(account),
     ]),
   );

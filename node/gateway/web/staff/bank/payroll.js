@@ -13,6 +13,7 @@ import { personText } from '../people.js';
 import { selectField, selected } from '../reports/fields.js';
 import { mayOpen } from '../screens.js';
 import { holds } from '../user.js';
+import { mayPrepare } from './roles.js';
 import { formatMonth, loadSchedule, scheduleCards } from './payroll_schedule.js';
 
 /** The months, counted from this one, for which a list can be made. */
@@ -30,7 +31,6 @@ export async function load([wanted, wantedMonth]) {
   return { employers, open, month, schedule: month && (await loadSchedule(open, month)) };
 }
 
-const mayPrepare = () => holds('bookkeeper', 'treasurer');
 
 const employerList = ({ employers, open }) =>
   h(

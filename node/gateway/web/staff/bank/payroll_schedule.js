@@ -9,7 +9,7 @@ import { amount, price } from '../../money.js';
 import { ask, call } from '../../rpc.js';
 import { list } from '../list.js';
 import { badge, keyFigure, panel } from '../parts.js';
-import { holds } from '../user.js';
+import { mayPrepare } from './roles.js';
 import { dropZone, uploadFile, writeRequest } from './upload.js';
 
 const PART_LIFE_SECONDS = 480;
@@ -30,7 +30,7 @@ export async function loadSchedule(open, month) {
   });
   if (draft.schedule?.place !== placeOf(open, month)) forget();
   const isFree = month.state === 'listed' || (month.state === 'closed' && !BigInt(month.paid));
-  const mayFile = isFree && holds('bookkeeper', 'treasurer');
+  const mayFile = isFree && mayPrepare();
   return { mayFile, mayApprove: Boolean(approval?.found?.actions.includes('approve')) };
 }
 
@@ -122,7 +122,7 @@ export function scheduleCards(open, month, { mayFile, mayApprove }) {
     !takesFile && h('p', t(`bank.payroll.about.${state}`, { sum: amount(month.owed), reference: open.reference })),
     takesFile && (draft.schedule ? previewBody(open, month) : dropZone(zone, ([file]) => takeFile(file, open, month))),
     ['entering', 'owed'].includes(state) &&
-      holds('bookkeeper', 'treasurer') &&
+      mayPrepare() &&
       h(
         'div.buttons',
         state === 'entering' && signButton(t('bank.payroll.enterPart'), () => enterPart(open, month), 'second'),

@@ -9,6 +9,7 @@ import { badge, banner, keyFigure, panel } from '../parts.js';
 import { person, personText } from '../people.js';
 import { capitalised, selectField, selected } from '../reports/fields.js';
 import { forgetReport, loadReport, whenReady } from '../reports/long.js';
+import { lineButton } from './line_assignment.js';
 import { writeRequest } from './upload.js';
 
 const LINES = 'statement-lines';
@@ -21,8 +22,8 @@ export function forgetFiles() {
 
 /** Have the chosen files read for an import, or compared with the batch that waits. @param {any} open */
 export function loadPreview({ account, pending }) {
-  const { files, options, difference } = draft.statement;
-  const subject = pending ? { request: pending.request } : { account };
+  const { files, options, difference, assignments } = draft.statement;
+  const subject = pending ? { request: pending.request } : { account, assignments };
   return loadReport(
     pending ? 'bank_checkStatement' : 'bank_previewStatement',
     { ...subject, files, ...options, difference },
@@ -62,7 +63,8 @@ export function readingOptions(outcome) {
   ];
   const submit = ({ columns, closing }) => {
     const named = columns ? columns.normalize('NFKC').split(',').map((name) => name.trim()) : undefined;
-    readAgain({ options: { dates: selected('dates', orders) || undefined, columns: named, closing } });
+    const options = { dates: selected('dates', orders) || undefined, columns: named, closing };
+    readAgain({ options, assignments: [], line: null });
   };
   return h(
     'details.reading-options',
@@ -114,7 +116,7 @@ function gapNotice({ gap, closing, books, calls, request }) {
 }
 
 function verdict(preview, open) {
-  const { calls, request, gap, isNeeded, misdirected } = preview;
+  const { calls, request, gap, isNeeded, misdirected, waitingMembers } = preview;
   if (!isNeeded && !open.pending) return banner('good', t('bank.nothingNew'), t('bank.nothingNew.note'));
   const wrongMember = ({ item, member }) =>
     banner(
@@ -124,6 +126,7 @@ function verdict(preview, open) {
     );
   return [
     misdirected.map(wrongMember),
+    waitingMembers.map((member) => banner('warn', t('bank.ownLines', { who: personText(member) }))),
     gap && gapNotice(preview),
     calls.length + request.length > 0 &&
       h(
@@ -149,7 +152,13 @@ export const detailsCell = ({ party, text }) => [party && h('p', h('b', party)),
 
 const dayCell = ({ day, isPart }) => (isPart ? t('bank.part') : dateOfDay(day));
 
-const lineList = ({ lines, lineCount }) =>
+/** @returns {import('../list.js').Column[]} */
+const actionColumns = (open) =>
+  open.pending
+    ? []
+    : [{ key: 'actions', label: t('till.actions'), kind: 'actions', cell: (one) => lineButton(open, one) }];
+
+const lineList = ({ lines, lineCount }, open) =>
   list({
     id: LINES,
     title: t('bank.newEntries'),
@@ -163,6 +172,7 @@ const lineList = ({ lines, lineCount }) =>
       { key: 'text', label: t('bank.details'), cell: detailsCell },
       { key: 'amount', label: t('amount'), kind: 'amount' },
       { key: 'target', label: t('bank.goesTo'), cell: matchCell },
+      ...actionColumns(open),
     ],
   });
 
@@ -170,5 +180,5 @@ const lineList = ({ lines, lineCount }) =>
 export const previewCards = (outcome, open) =>
   whenReady(outcome, ({ preview }) => [
     figures(preview),
-    panel(t('bank.newEntries'), null, verdict(preview, open), lineList(preview)),
+    panel(t('bank.newEntries'), null, verdict(preview, open), lineList(preview, open)),
   ]);

@@ -13,8 +13,11 @@ import { person } from '../people.js';
 import { changeLink } from '../products/catalogue.js';
 import { forgetReport } from '../reports/long.js';
 import { mayOpen } from '../screens.js';
-import { holds, user } from '../user.js';
+import { user } from '../user.js';
+import { lineCard } from './line_assignment.js';
 import { forgetFiles, loadPreview, previewCards, readingOptions } from './preview.js';
+import { mayPrepare } from './roles.js';
+import { loadChoices } from './target_form.js';
 import { dropZone, uploadFile, writeRequest } from './upload.js';
 
 const PART_LIFE_SECONDS = 480;
@@ -27,10 +30,11 @@ export async function load([wanted], accounts) {
     'approval?': open.pending && ['staff_getApproval', { officer: me.address, item: String(open.pending.request) }],
   });
   const mayApprove = Boolean(approval?.found?.actions.includes('approve'));
-  const takesFiles = open.pending ? mayApprove : holds('bookkeeper', 'treasurer', 'board');
+  const takesFiles = open.pending ? mayApprove : mayPrepare();
   // Files that were chosen for an import are no second copy of a batch that a colleague has filed since.
   if (draft.statement && draft.statement.request !== open.pending?.request) forgetFiles();
-  return { open, takesFiles, outcome: takesFiles && draft.statement && (await loadPreview(open)) };
+  const choices = draft.statement?.line && (await loadChoices(draft.statement.line));
+  return { open, takesFiles, choices, outcome: takesFiles && draft.statement && (await loadPreview(open)) };
 }
 
 function standing({ pending, posting, reconciledDay }) {
@@ -89,13 +93,15 @@ function postingCard(open) {
 }
 
 function pendingCard({ open: { pending }, takesFiles }) {
-  const { request, maker, filed, rows, credits, debits, lastDay, closing, difference } = pending;
-  const advice = takesFiles ? 'yours' : maker === user.address ? 'own' : 'others';
+  const { request, maker, approvals, missing, filed, rows, credits, debits, lastDay, closing, difference } = pending;
+  const advice = takesFiles ? 'yours' : maker === user.address && !approvals.length ? 'own' : 'others';
   return panel(
     t('bank.pending'),
     h('a', { href: `#approvals/${request}` }, t('bank.pending.request', { n: request })),
     facts(
       [t('bank.pending.maker'), [person(maker), ' · ', date(filed, 'hour')]],
+      approvals.length > 0 && [t('bank.pending.approvals'), approvals.map((one) => h('p', person(one)))],
+      approvals.length + missing > 1 && [t('bank.pending.missing'), formatNumber(missing)],
       [t('bank.pending.rows'), formatNumber(rows)],
       [t('bank.moneyIn'), amount(credits)],
       [t('bank.moneyOut'), amount(debits)],
@@ -132,7 +138,7 @@ function filesCard({ open, outcome }) {
 }
 
 export function view(data) {
-  const { open, takesFiles, outcome } = data;
+  const { open, takesFiles, choices, outcome } = data;
   const main = [
     open.posting && postingCard(open),
     open.pending && pendingCard(data),
@@ -140,5 +146,5 @@ export function view(data) {
     outcome && !outcome.problem && draft.statement && previewCards(outcome, open),
     !takesFiles && !open.pending && !open.posting && h('section.card', h('p.empty', t('bank.nothingWaits'))),
   ];
-  return split(main, accountList(data));
+  return split(main, choices && draft.statement?.line ? lineCard(open, choices) : accountList(data));
 }

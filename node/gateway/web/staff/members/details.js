@@ -58,8 +58,8 @@ function showMistake({ slug, params }) {
 }
 
 /** Upload the pictures and the record. Returns null if the screen now shows what is wrong. */
-async function upload(account, base) {
-  const record = { account, ...readForm(base) };
+async function upload(account, base, confirmsContacts = false) {
+  const record = { account, ...readForm(base), confirmsContacts };
   const calls = [];
   for (const name of PICTURES.filter((one) => draft[one])) {
     const file = await uploadFile(account, draft[name], name);
@@ -164,9 +164,9 @@ function listEdits(base, { details, contacts }) {
     .map(describeChange);
 }
 
-async function save(file) {
+async function save(file, confirmsContacts = false) {
   const { base } = draft;
-  const stored = await upload(file.address, base);
+  const stored = await upload(file.address, base, confirmsContacts);
   if (!stored) return;
   const back = `members/${file.member}/details`;
   if (!stored.calls.length && !stored.request.length) return go(back);
@@ -265,4 +265,9 @@ function conflictBanner({ record }) {
 export const editForm = (file) => [
   h('div.outcome', { role: 'alert' }, conflictBanner(file)),
   detailsForm(t('members.edit.review'), () => save(file), `members/${file.member}/details`, draft.base.details),
+  h(
+    'div.spread',
+    hint(t('members.confirmContacts.note')),
+    signButton(t('members.confirmContacts'), () => save(file, true), 'second'),
+  ),
 ];

@@ -11,10 +11,13 @@ from node.backoffice.connectors.settings import load_bank_settings
 from node.common.errors import OperationError
 from node.common.failure import Failure
 from node.common.files import write_whole
+from node.common.journal.postings import format_day
 from node.wallet.ethereum import format_address, read_address
 from node.wallet.token_senders import digest_sender
 from protocol import crypto
+from protocol.contracts.bank.tokens import get_checked_day
 from protocol.contracts.members.records import MemberStatus
+from protocol.vm.view import View
 from tests.node.backoffice.connectors.erc20.network import CONTRACT, COOP, NETWORK, open_network
 from tests.node.backoffice.connectors.machine import Machine
 from tests.node.cli.member.founded_shell import StoredCoop, open_town
@@ -67,6 +70,7 @@ def machine(founded, tmp_path, monkeypatch):
         ):
             made.network = network
             made.appoint(1)
+            network.call("evm_setNextBlockTimestamp", town.coop.time)
             yield made
 
 
@@ -84,6 +88,16 @@ def settle(machine, seconds=60):
     machine.network.call("evm_mine")
     machine.network.finalise()
     machine.round()
+
+
+def reconcile(town, day, balance):
+    """Have two officers confirm the balance that the connector has checked; returns the reconciliation."""
+    assert get_checked_day(View(town.coop.state), 1) == day
+    assert town.coop.ask("bank", "reconciliation", 1) is None
+    town.ok(
+        "m2", f"--yes approvals approve {town.file('m1', f'bank reconcile usdc {format_day(day)} {balance}')}"
+    )
+    return town.coop.ask("bank", "reconciliation", 1)
 
 
 def test_a_removed_transfer_is_never_credited_and_a_final_one_once(machine):
@@ -108,7 +122,7 @@ def test_a_removed_transfer_is_never_credited_and_a_final_one_once(machine):
     network.transfer(ada, TOKEN)
     settle(machine)
     assert (free(coop, M4) - before, books(coop)) == (26_00, 29_00)
-    found = coop.ask("bank", "reconciliation", 1)
+    found = reconcile(machine.town, paid, "28")
     assert (found.day, found.bank, found.difference, found.unidentified.amount) == (paid, 28_00, 0, 3_00)
     assert machine.coopd("bank status").code == 0 and "holds 29.0" in machine.coopd("bank test").text
     stored = b"".join(path.read_bytes() for path in machine.town.chain.path.rglob("*") if path.is_file())
@@ -173,7 +187,7 @@ def test_fractions_of_a_cent_go_to_suspense_once_they_add_up(machine):
         machine.network.transfer(ada, units)
     settle(machine, DAY)
     assert (free(coop, M4) - before, total(coop, 2180)) == (2_00, 1)
-    assert coop.ask("bank", "reconciliation", 1).bank == 2_01
+    assert reconcile(machine.town, coop.today - 1, "2.01").bank == 2_01
 
 
 def test_an_applicant_pays_the_entry_fee_and_the_first_shares_in_tokens(machine):

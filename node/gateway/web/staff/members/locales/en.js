@@ -214,6 +214,8 @@ export const TEXTS = {
   'members.admit.done': 'Admitted {who}.',
   'members.edit': 'Edit details',
   'members.addDetails': 'Add details',
+  'members.confirmContacts': 'Confirm contact details',
+  'members.confirmContacts.note': 'A phone or bank account identifies a payer only after a second officer approves it.',
   'members.edit.review': 'Review changes',
   'members.edit.effect': 'Change the details of {who}.',
   'members.edit.done': 'Changed the details of {who}.',

@@ -208,6 +208,8 @@ export const TEXTS = {
   'members.admit.done': '已批准 {who} 入社。',
   'members.edit': '修改资料',
   'members.addDetails': '补录资料',
+  'members.confirmContacts': '确认联系方式',
+  'members.confirmContacts.note': '电话和银行账号须经第二位任职人员批准，才用于识别付款人。',
   'members.edit.review': '核对修改',
   'members.edit.effect': '将修改 {who} 的资料。',
   'members.edit.done': '已修改 {who} 的资料。',

@@ -64,6 +64,13 @@ def has_sound_context(public_key: bytes, signature: bytes) -> bool:
     return not is_framed and b'"topOrigin"' not in rest
 
 
+def read_origin(public_key: bytes, signature: bytes) -> bytes | None:
+    """Return the origin of the page that asked for a passkey's signature; None for any other key."""
+    if SCHEMES.get(public_key[0]) != SCHEME_PASSKEY:
+        return None
+    return signature[_AUTHENTICATOR_END:].partition(b'"')[0]
+
+
 def _verify_pair(public_key: bytes, digest: bytes, signature: bytes) -> bool:
     r, s = int.from_bytes(signature[:32], "big"), int.from_bytes(signature[32:_PAIR_END], "big")
     check = _make_verifier(public_key)

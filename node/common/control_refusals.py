@@ -51,6 +51,21 @@ RULES: Final = {
     "shared_key": _("{actual} would share a key with {limit}, who is an officer too."),
     "keys_changed": _("{actual} no longer has the keys on which this request was based."),
     "own_keys": _("only the officer {limit} can request new keys for that account."),
+    "site": _("the site of {actual} is {limit}, and this was signed elsewhere."),
+    "second_operator": _("an officer who uses another operator must also approve it."),
+    "no_second_operator": _(
+        "the officers who could sign do not use two operators. The members can decide it, or the board can "
+        "move the officers of a lost operator: coop controls sites move"
+    ),
+    "recovery_operator": _("{limit} began the recovery, so a director of another operator must confirm it."),
+    "board_operators": _(
+        "the rule needs elected directors at two operators, and only the members can end it."
+    ),
+    "site_form": _("{actual} needs an operator, and the form https://north.example in lower case."),
+    "site_unknown": _("the board has not listed the site {actual}."),
+    "site_in_use": _("{actual} still signs at {limit}, and needs another site first."),
+    "sites": _("at most {limit} sites can be listed."),
+    "lost_operator": _("{actual} must be a listed operator, and not the one who serves {limit}."),
     "founder": _(
         "{actual} does not sign for the founding board, or the founders have handed over to the directors."
     ),

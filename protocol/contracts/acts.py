@@ -113,6 +113,7 @@ class Act:
             nor waits in the queue. It returns the result of the call.
         makers: who counts as its maker in place of the caller, whatever their roles.
         reclaim: what is held while a request for this call waits.
+        takes_two_operators: whether the two-operator rule applies to it; None: its duty decides.
     """
 
     duty: int
@@ -131,6 +132,7 @@ class Act:
     instead: Callable[[], int] | None = None
     makers: tuple[Address, ...] | None = None
     reclaim: Reclaim | None = None
+    takes_two_operators: bool | None = None
 
 
 @dataclass(frozen=True, slots=True)

@@ -98,6 +98,12 @@ class ControlsRules(RuleSet, contract=52):
 
     # --- two operators
 
+    two_operators = since(
+        2,
+        "The board can require that officers who sign together use the pages of two different operators. "
+        "Only the members can end that rule, unless an operator is lost.",
+    )
+
     TRANSITIONS = (
         (2, "Pending requests keep their signatures. Tellers keep their limits, and all sums begin at zero."),
     )

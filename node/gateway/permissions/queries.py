@@ -130,6 +130,8 @@ QUERIES: Final = {
     "controls_mark": _RESTRICTIONS,
     "controls_membership": MEMBERS_AND_OFFICERS,
     "controls_needs": _REQUEST,
+    "controls_officerSites": MEMBERS_AND_OFFICERS,
+    "controls_operatorRule": MEMBERS_AND_OFFICERS,
     "controls_officers": MEMBERS_AND_OFFICERS,
     "controls_program": _REQUEST,
     "controls_request": _REQUEST,

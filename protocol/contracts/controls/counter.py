@@ -70,7 +70,7 @@ OWN_BUSINESS: Final = (
 _WITHDRAWALS: Final = ("assets.cash_out", "assets.cash_out_with_charges")
 DEBITS: Final = (*_WITHDRAWALS, "assets.transfer", "bank.request_payout")
 """One teller suffices within the two sums."""
-_LEND_AUTHORITY: Final = ("grants.create", "sched.create", "multisig.", "voting.sign_tokens")
+LEND_AUTHORITY: Final = ("grants.create", "sched.create", "multisig.", "voting.sign_tokens")
 """Methods of an account's owner through which an officer's authority could be used or handed on."""
 
 
@@ -177,7 +177,7 @@ class _CounterCall:
             at < 0
             or self.arguments[at] != self.account
             or self.name in UNGATED
-            or self.name.startswith(_LEND_AUTHORITY)
+            or self.name.startswith(LEND_AUTHORITY)
         ):
             return True
         control = find_control(self.ctx.contract, self.method)

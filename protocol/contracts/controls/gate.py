@@ -25,6 +25,8 @@ from protocol.contracts.controls.records import (
 )
 from protocol.contracts.controls.reversal_holds import check_not_filed
 from protocol.contracts.controls.roles import LOAN_OFFICER, SUPERVISORS
+from protocol.contracts.controls.second_operator import OperatorCount, is_covered
+from protocol.contracts.controls.sites import SiteError
 from protocol.contracts.controls.sums import Sum, Sums
 from protocol.contracts.controls_rules import ControlsRules
 from protocol.contracts.restrictions import is_stopped
@@ -169,7 +171,10 @@ class _Decision:
         """
         for step in sorted(self.steps, key=lambda step: self.waits_alone and step == Step.ONE):
             sums = self._list_sums_with_room(step, self.signers)
-            if len(sums) >= step and not self._lacks_elected(step, self.signers):
+            has_officers = len(sums) >= step and not self._lacks_elected(step, self.signers)
+            if not (has_officers and step == Step.ONE) and self._find_lack_of_operators(step):
+                continue
+            if has_officers:
                 return self._pass(step, sums)
             if self._is_resolution(self.signers):
                 self.officers.note_resolution(self.signers, self.act.parties)
@@ -187,6 +192,13 @@ class _Decision:
         ):
             return False  # Two others compare the verification code, unless the co-op has no two others.
         return act.countersigner is None and not self.officers.count_missing_votes(signers, act.parties)
+
+    def _find_lack_of_operators(self, step: int) -> OperatorCount | None:
+        """Return what the two-operator rule asks of several signers at a step; None if it asks no more."""
+        if not is_covered(self.ctx.view, self.act, step):
+            return None
+        count = OperatorCount(self.ctx.view, self.officers, self.act, self._list_checkers(step), self.signers)
+        return count if count.missing else None
 
     def _is_waived(self) -> bool:
         return self.officers.is_waived(self.maker, self.roles)
@@ -224,9 +236,15 @@ class _Decision:
         if found is None:
             return CallFailed(ControlsError.FOR_MEMBERS, Reason("controls.too_few_officers", None, self.rule))
         step, missing, eligible = found
+        needed = "three_with_elected" if self._lacks_elected(step, self.signers) else Step.words()[step]
+        reason = Reason(self.rule, needed, missing)
+        if (step > Step.ONE or missing <= 0) and (operators := self._find_lack_of_operators(step)):
+            if not operators.is_possible:
+                return CallFailed(SiteError.ONE_OPERATOR, Reason("controls.no_second_operator"))
+            reason = reason if missing > 0 else Reason("controls.second_operator")
+            missing, eligible = operators.add_to(missing, eligible)
         if self.attempt is None or self.act.instead is not None:
-            needed = "three_with_elected" if self._lacks_elected(step, self.signers) else Step.words()[step]
-            return CallFailed(ControlsError.SIGNATURES, Reason(self.rule, needed, missing))
+            return CallFailed(ControlsError.SIGNATURES, reason)
         self.attempt.needs.append(self._describe(step, missing, eligible))
         sums = self._list_sums_with_room(step, self.signers)
         self.sums.charge(self.maker, step, sums)

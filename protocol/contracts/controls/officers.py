@@ -23,6 +23,7 @@ from protocol.contracts.controls.roles import (
     SUPERVISORS,
     list_unsigning,
 )
+from protocol.contracts.controls.sites import needs_two_operators
 from protocol.contracts.controls_rules import ControlsRules
 from protocol.contracts.members.records import BOARD, OFFICES
 from protocol.contracts.multisig.records import RULES
@@ -85,6 +86,7 @@ class Officers:
 
     def __init__(self, view: View) -> None:
         self._view, self.rules = view, ControlsRules.after(view)
+        self.needs_two_operators = needs_two_operators(view)
         self.state = BOARD_STATE.get(view, BOARD_STATE.prefix) or Board()
         held: list[tuple[Address, str]] = [auth.ROLES.parts(key) for key, _ in auth.ROLES.scan(view)]
         self.founding = [FoundingAccount(view, account) for account, role in held if role == COUNCIL]

@@ -36,6 +36,7 @@ from protocol.contracts.controls.records import (
 from protocol.contracts.controls.reversal_holds import free_holds, place_holds
 from protocol.contracts.controls.roles import SUPERVISORS
 from protocol.contracts.controls.shortages import record_shortages
+from protocol.contracts.controls.sites import moves_officers
 from protocol.contracts.controls.stops import check_on_duty
 from protocol.contracts.controls.treasury_items import TreasuryItem, find_item
 from protocol.contracts.controls_rules import ControlsRules
@@ -194,6 +195,7 @@ def reject(ctx: Context, request: RequestId) -> bool:
     may_object = any(need.may_object and need.parties[0] == signer for need in needs)
     is_party = any(signer in need.parties for need in needs)
     may_veto = not is_party and signer in Officers(ctx.view).list_holders(SUPERVISORS)
+    may_veto |= moves_officers(ctx.view, request) and Officers(ctx.view).is_elected(signer)
     if signer not in (row.maker, row.account) and not may_object and not may_veto:
         fail(Code.ROLE, "controls.veto", SUPERVISORS, signer)
     end(ctx, request, row, signer)
@@ -264,6 +266,8 @@ def could_count(officers: Officers, need: Need, signer: Address) -> bool:
     """Return whether an officer's approval could help a call to pass."""
     if signer in need.parties:
         return False
+    if officers.needs_two_operators and signer in need.eligible:
+        return True  # The gate may have asked for any officer of another operator.
     duty = get_duty(officers.rules, need.duty)
     roles = need.checkers
     if officers.rules.imprest_limits:  # The need may be older than these rules.

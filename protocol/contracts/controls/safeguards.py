@@ -22,6 +22,7 @@ from protocol.contracts.controls.persons import find_person
 from protocol.contracts.controls.records import CASH_CEILINGS, CashCeiling
 from protocol.contracts.controls.reversal_losses import count_spent_part
 from protocol.contracts.controls.roles import CASHIER, ELECTED, list_incompatible
+from protocol.contracts.controls.second_operator import check_pending, check_proposal, check_recovery
 from protocol.contracts.controls.shortages import clear_shortage
 from protocol.contracts.controls.signed_contacts import record_signed_contacts
 from protocol.contracts.controls.stops import put_mark, put_stop
@@ -137,6 +138,9 @@ def _note_recovery(ctx: Context, is_recovered: Value, account: Address) -> None:
 BEFORE: Final[dict[str, Callable[..., None]]] = {
     "assets.set_cashier": _check_teller,
     "members.grant_role": _check_grant,
+    "multisig.approve": check_pending,
+    "multisig.execute": check_pending,
+    "multisig.propose": check_proposal,
     "members.refute_death": check_refutation,
     "treasury.set_tiers": follow_tiers,
 }
@@ -151,6 +155,7 @@ AFTER: Final[dict[str, Callable[..., None]]] = {
     "members.grant_role": _note_election,
     "members.open_estate": _note_estate,
     "recovery.attest": _confirm_for_founders,
+    "recovery.confirm": check_recovery,
     "recovery.finish": _note_recovery,
     "teller.reverse": count_spent_part,
 }

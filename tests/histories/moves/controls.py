@@ -12,6 +12,7 @@ from tests.histories.authority import BY_VOTE
 from tests.histories.declare import Moves
 from tests.histories.values import OFFICES
 from tests.protocol.contracts.controls.test_queue_histories import check_queue
+from tests.protocol.contracts.controls.two_operators import NORTH, SOUTH
 from tests.protocol.founded import DAY
 from tests.protocol.ledger_world import person
 from tests.protocol.officer_keys import any_of
@@ -116,6 +117,19 @@ def change_officers_keys(history):
     else:
         history.call("auth.set_policy", by=officer, address=officer, policy=policy)
         history.call("controls.confirm_keys", officer=officer, policy=policy)
+
+
+@moves.add("set_site", "assign_site", "begin_operator_rule", "end_operator_rule", "move_officers", weight=0.1)
+def use_two_operators(history):
+    for site, operator in ((NORTH, "North"), (SOUTH, "South")):
+        history.call("controls.set_site", site=site, operator=operator)
+    for site in (NORTH, SOUTH, "installed"):
+        history.call("controls.assign_site", officer=history.officer("board"), site=site)
+    history.call("controls.begin_operator_rule")
+    yield history.pick(1, 10) * DAY
+    if history.chance(0.5):
+        history.call("controls.move_officers", operator="South", site=NORTH)
+    history.call("controls.end_operator_rule")
 
 
 @moves.add("set_limits", "reset_limits", weight=0.2)

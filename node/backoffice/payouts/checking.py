@@ -18,7 +18,6 @@ from node.backoffice.payouts.orders import Order, Payer
 from node.backoffice.payouts.pain001 import write_pain001
 from node.backoffice.payouts.writing import Ledger, make_order
 from node.common.i18n.message import Message, _
-from node.common.journal.memo_text import format_line
 from node.common.parsing import BadInput
 from protocol.contracts.bank.payout_records import PAYOUT_BATCHES
 from protocol.contracts.bank.records import get_linked
@@ -65,7 +64,9 @@ def check_file(ledger: Ledger, number: int, data: bytes) -> Order:
 
 
 def _quote(text: str) -> Message | str:
-    return f'"{format_line(text[:_SHOWN_CHARS_MAX])}"' if text else _("nothing", "in a file")
+    """Quote a value so that a difference in invisible characters shows."""
+    shown = "".join([one if one.isprintable() else ascii(one)[1:-1] for one in text[:_SHOWN_CHARS_MAX]])
+    return f'"{shown}"' if text else _("nothing", "in a file")
 
 
 def _refuse_difference(place: Message | str, found: str, wanted: str) -> BadInput:
@@ -113,7 +114,7 @@ def _walk(element: ET.Element) -> Iterator[tuple[str, str]]:
 def _read_rows(text: str) -> list[tuple[int, tuple[str, ...]]]:
     reader = csv.reader(io.StringIO(text, newline=""), strict=True)
     try:
-        return [(reader.line_num, tuple(row)) for row in reader if any(row)]
+        return [(reader.line_num, tuple(row)) for row in reader if "".join(row).strip()]
     except csv.Error:
         raise refuse_release(_("line {n} is not valid CSV.", n=reader.line_num)) from None
 

@@ -58,8 +58,6 @@ def compare(files: Files, pending: PendingVersion) -> list[Change] | None:
     """Compare a pending version with what is on file; None if this node lacks it.
 
     The history inside the version is not used, because whoever uploaded it could have left a field out.
-    Phones and bank accounts that no second officer has signed are listed even if they stay, because the
-    approval lets them identify a payer.
     Unchanged contact details are listed too, since payments are matched by all that two officers have signed.
     """
     account, is_record = pending.account, pending.kind == EntryKind.RECORD

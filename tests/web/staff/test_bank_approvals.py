@@ -95,7 +95,9 @@ def test_two_officers_confirm_a_bank_account_so_that_it_identifies_a_payer(decem
     with open_office(december, browser) as office:
         registrar, manager = office.laptop("reg", "members/13/edit"), office.laptop(MANAGER)
         registrar.click("Confirm contact details")
-        registrar.sign("Juma Wekesa")
+        registrar.see("Review and confirm", "Juma Wekesa")
+        registrar.click("Confirm")
+        registrar.wait("location.hash.endsWith('/details')")
         steps.approve_next(manager, PAYER_ACCOUNT)
         steps.choose_statement(manager, write_credit(december.folder, 9_000, "transfer", PAYER_ACCOUNT))
         manager.see("Juma Wekesa", "By the payer's account")

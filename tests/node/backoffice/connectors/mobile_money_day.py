@@ -125,14 +125,14 @@ def _link_paybill(coop):
     account, limits = START["account"], START["connector"]
     spare = total(coop, 1010) - cents(account["balance"])
     coop.checked(person("till2"), c("assets.draw", person("till2"), coop.bank, 1, spare, coop.ref()))
-    go_to(coop, "2027-03-10", "07:00:00")
+    go_to(coop, "2027-03-08", "07:00:00")
     terms = AccountTerms(
         account["name"],
         AccountKind.MPESA,
         1,
         coop.bank.address,
         (digest_number(account["number"]),),
-        day_of(START["day"]),
+        coop.today - 1,
         rules=tuple(Rule(one["text"], False, cents(one["most"]), int(one["to"])) for one in account["rules"]),
         entry_maximum=cents(limits["most_an_entry"]),
         daily_maximum=cents(limits["most_a_day"]),
@@ -142,7 +142,7 @@ def _link_paybill(coop):
 
 
 def found_mobile_money_day(path):
-    """Found the co-op, and close its store at 07:00 on 10 March. Open it with `open_town`."""
+    """Found the co-op, and close its store on 8 March, so that a connector can begin at 07:00 on the 10th."""
     loan = START["loan_product"] | {
         "savings_multiple": "0 %",
         "equity_part": "0 %",

@@ -1,7 +1,9 @@
 """The worked example mobile-money-day, and the commands by which officers look after a connector."""
 
+from protocol.contracts.bank import connectors
 from protocol.contracts.bank.records import TargetKind
 from protocol.contracts.bank.references import format_reference
+from protocol.vm.view import View
 from tests.node.backoffice.connectors.daraja import B2C, serve_daraja
 from tests.node.backoffice.connectors.machine import make_mpesa_machine
 from tests.node.backoffice.connectors.mobile_money_day import (
@@ -19,7 +21,9 @@ from tests.node.backoffice.connectors.mobile_money_day import (
     state_of,
     total,
 )
-from tests.protocol.founded import DAY
+from tests.protocol.contracts.bank.banked import import_rows
+from tests.protocol.founded import DAY, c
+from tests.protocol.ledger_world import person
 
 
 def saved(coop):
@@ -75,7 +79,9 @@ def test_officers_appoint_release_and_revoke_by_commands(paybill_town, tmp_path)
         machine.daraja = daraja
         assert "connector.not_appointed" in machine.coopd("bank run --once").text
         command = machine.coopd("bank status").text.partition("A director runs: coop ")[2].strip()
-        town.ok("d1", f"--yes approvals approve {town.file('d0', command)}")
+        town.run("d1", f"--yes approvals approve {town.file('d0', command)}")
+        assert not machine.status()["isAppointed"]
+        town.coop.wait(2 * DAY + 60)
         assert "400.001" in machine.coopd("bank test").text
         assert machine.coopd("bank register").code == machine.coopd("bank test").code == 0
         daraja.list_payment("XCA0000007", "80000.00", "RF42S0000001")
@@ -97,3 +103,23 @@ def test_officers_appoint_release_and_revoke_by_commands(paybill_town, tmp_path)
         town.ok(TREASURER, "--yes bank connector revoke paybill")
         assert "has no connector" in town.ok("d0", "bank connector")
         assert not machine.status()["isAppointed"]
+
+
+def test_payments_beyond_the_review_limit_are_kept_until_officers_reconcile(machine, monkeypatch):
+    town, coop = machine.town, machine.town.coop
+    coop.bookkeeper, coop.treasurers = person(BOOKKEEPER), [person(TREASURER)]
+    monkeypatch.setattr(connectors, "HELD_ENTRIES_MAX", 1)
+    coop.checked(
+        coop.directors[0], c("controls.set_amounts", 1, 1_000_00, 25_000_00, 5_000_00, 250_000_00, 10_000_00)
+    )
+    for n in range(3):
+        machine.daraja.list_payment(f"XCB000000{n}", "9000", format_reference("M", 34))
+    machine.round(60)
+    assert (free(coop, 34), machine.status()["held"]) == (9_000_00, 1)
+    assert "It can credit 1,000.00 KES more" in town.ok(BOOKKEEPER, "bank connector")
+    machine.stop()
+    import_rows(coop, [])
+    coop.review()
+    import_rows(coop, [one.row for one in connectors.list_held(View(coop.state), 1)])
+    machine.round(120)
+    assert (free(coop, 34), machine.status()["held"]) == (27_000_00, 0)

@@ -167,10 +167,13 @@ def test_a_statement_pays_the_batch_and_returns_a_payout_but_a_fee_does_neither(
 def test_at_the_counter_a_letter_asks_for_a_payout(town):
     letter = town.json("reg", "--yes teller enrol Nia letter.html")
     code, coop = letter["code"].encode(), town.coop
+    coop.review()
     town.ok("reg", f"--yes call members attest_kyc {letter['member']} 1 30000 0x{'11' * 32} 0x{'33' * 32}")
     town.ok("till", f"--yes cash in {letter['address']} 3000 R-1")
     town.ok("till", "--yes teller call 'shares.buy 1 5'", code)
-    town.ok("till", f"--yes teller add-destination {IBAN} --name Nia", code)
+    town.run("till", f"--yes teller add-destination {IBAN} --name Nia --witness 1", code)
+    (waiting,) = town.json("d0", "teller witness")
+    town.ok("d0", f"--yes teller witness {waiting['code']}")
     assert "48 hours" in town.run("till", "--yes teller payout 100 --to 1014", code).text
     coop.wait(2 * DAY)
     assert f"bank {IBAN} (Nia)" in town.ok("till", "--yes teller payout 100 --to 1014", code)

@@ -77,7 +77,7 @@ export function readingOptions(outcome) {
 function figures({ new: added, known, leftOut, unmatched, credits, debits, closing, lastDay }) {
   const others = [t('bank.known', { count: formatNumber(known) }), leftOut && t('bank.leftOut', { n: leftOut })];
   return h(
-    'div.figures',
+    'div.figures.statement-figures',
     keyFigure(t('bank.newEntries'), formatNumber(added), others.filter(Boolean).join(' · ')),
     keyFigure(t('bank.unmatched'), formatNumber(unmatched), t('bank.unmatched.note'), unmatched ? 'warn' : 'plain'),
     keyFigure(t('bank.moneyIn'), amount(credits), t('bank.andOut', { sum: amount(debits) })),

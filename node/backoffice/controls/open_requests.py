@@ -42,7 +42,7 @@ def list_about_member(at: StateAtTime, account: Address) -> list[Notice]:
         reversals = [_describe_reversal(at, number, one) for one in _list_reversed(at.view, number, account)]
         notices += reversals
         for need in list_needs(at.view, number):
-            is_said = bool(reversals) and need.duty == DutyKind.REVIEW
+            is_said = bool(reversals) and need.duty in (DutyKind.REVIEW, DutyKind.CASH_BANKED)
             if need.parties[:1] == (account,) and need.duty not in _PERSONNEL and not is_said:
                 duty = say_duty(DutyKind.words()[need.duty])
                 notices.append(

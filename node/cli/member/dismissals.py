@@ -33,7 +33,7 @@ def dismiss_person(actor: Actor, address: str, cash_to: str, *, dry_run: bool) -
     from protocol.builtins import LATEST
 
     plan = actor.client.call("staff_planDismissal", address=address)
-    calls = tuple(read_calls(plan["calls"], actor.genesis.hrp, LATEST.contracts))
+    calls = tuple(read_calls(plan["calls"], session.home.chain().hrp, LATEST.contracts))
     _warn(actor, plan)
     if not calls or not all(map(_only_ends, calls)):
         why = _("the gateway names no role of this person that the board can end.")

@@ -10,6 +10,7 @@ from node.backoffice.terms.describe import describe_program
 from node.backoffice.terms.proposals import Asked, Values, make_program, read_shown
 from node.cli.member.actions import act, show_receipt
 from node.cli.member.actor import Actor, open_actor
+from node.cli.member.directory import describe_record_changes
 from node.cli.member.member_session import session, tr
 from node.cli.member.review_lists import describe_reviews_in
 from node.client import Account, approvals
@@ -213,7 +214,7 @@ def _describe(actor: Actor, names: OfficerNames, item: dict[str, Any]) -> list[s
         title += tr("; expires on {time}", time=words.format_time(item["expires"]))
     lines = [line for stake in item["stakes"] for line in _describe_stake(names, stake)]
     if item["admitted"]:
-        text = _("Verified since the last countersignature, by member number: {members}.")
+        text = _("Verified by this registrar in the running sum, by member number: {members}.")
         lines.append(tr(text, members=join_messages(map(str, item["admitted"]))))
     if item["approvals"]:
         lines.append(tr("Approved by {who}.", who=names.join(_read(item["approvals"]))))
@@ -231,6 +232,7 @@ def _describe(actor: Actor, names: OfficerNames, item: dict[str, Any]) -> list[s
         lines.append(tr(text, n=item["number"]))
     hidden = "  " + tr("Its calls also concern other members.")
     calls = describe_program(program, words) if program else [hidden]
+    calls += [f"    {line}" for line in describe_record_changes(actor, program)] if program else []
     return [title, *calls, *[f"  {line}" for line in dict.fromkeys(lines)]]
 
 

@@ -202,17 +202,21 @@ def _describe_move(actor: Actor, move: dict[str, Any], asset: int) -> str:
     )
 
 
+def _fetch_waiting(actor: Actor, asset: int) -> tuple[list[dict[str, Any]], bool]:
+    """Return the cash that waits for a teller or a second officer, and whether deposits can be split."""
+    work = actor.client.call("desk_getWork", officer=actor.account, asset=asset)
+    if work["till"] is not None:
+        return [*work["cash"], *work.get("ownPending", ())], work.get("canSplit", False)
+    counter = fetch_counter(actor, asset)
+    return counter["pending"], counter.get("canSplit", False)
+
+
 def choose_confirmation(hold: int) -> str:
     """Return the method that confirms a hold: for a pending deposit `teller.confirm`, if that runs."""
     actor = open_actor()
     for asset in actor.words.list_assets():
-        work = actor.client.call("desk_getWork", officer=actor.account, asset=asset)
-        waiting = [*work["cash"], *work.get("ownPending", ())]
-        if work["till"] is None:
-            work = fetch_counter(actor, asset)
-            waiting = work["pending"]
-        pending = [one["hold"] for one in waiting if one.get("receipt")]
-        if hold in pending and work["canSplit"]:
+        waiting, can_split = _fetch_waiting(actor, asset)
+        if can_split and any(one["hold"] == hold and one.get("receipt") for one in waiting):
             return "teller.confirm"
     return "assets.confirm_cash"
 
@@ -245,16 +249,15 @@ def show_accounts(member: str, /, *, currency: str = "") -> None:
 
 
 def list_pending(*, currency: str = "") -> None:
-    """List the cash deposits that wait for a second count, as a teller.
+    """List the cash deposits that wait for a second count, as a teller or a second officer.
 
     Args:
         currency: Currency symbol. Default: the co-op's currency.
     """
     actor = open_actor()
     asset = actor.words.find_asset(currency).number
-    work = actor.client.call("desk_getWork", officer=actor.account, asset=asset)
     items = sorted(
-        [one for one in (*work["cash"], *work["ownPending"]) if one["isIn"]], key=lambda one: one["hold"]
+        [one for one in _fetch_waiting(actor, asset)[0] if one["isIn"]], key=lambda one: one["hold"]
     )
     lines = [
         tr(

@@ -128,7 +128,8 @@ def show(who: str = "", /) -> None:
     lines = [tr(_STATES[record["state"]])] if record["state"] in _STATES else []
     lines += _format_fields({**(record["details"] or {}), **(record["contacts"] or {})})
     for pending in record.get("pending", ()):
-        lines.append(tr("Request {n} waits for a second officer, and would change:", n=pending["request"]))
+        heading = tr("Request {n} waits for a second officer, and would change:", n=pending["request"])
+        lines += [] if heading in lines else [heading]
         lines += [f"  {line}" for line in _format_pending(pending["changes"])]
     for change in [one for one in record["changes"] if one["field"] in _LABELS]:
         time, author = actor.words.format_time(change["time"]), change["authorName"] or change["author"]

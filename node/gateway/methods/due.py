@@ -9,6 +9,7 @@ from typing import Annotated, Any, Final
 import msgspec
 
 from node.backoffice.reminders.account import Owner, get_key_version, list_own, list_owners
+from node.backoffice.reminders.estates import list_estates
 from node.backoffice.reminders.officers import list_limits, list_shared, select_shared
 from node.backoffice.reminders.reminder import ACCOUNTS_MAX, Reminder, SharedReminder, StateAtTime
 from node.backoffice.risk.limits import Watch
@@ -232,6 +233,7 @@ def _get_shared(call: Call, at: StateAtTime, missing: tuple[str, ...]) -> list[S
     if room.shared_read_at != read_at:
         room.shared = list_shared(at, room.list_applications(at.view), missing, room.list_applicants(at.view))
         room.shared += list_uncounted(call, at)
+        room.shared += list_estates(at)
         room.shared += list_declined(call.service.trail, at)
         room.shared_read_at = read_at
     return room.shared

@@ -11,7 +11,7 @@ from protocol.contracts.assets.receipts import count_receipts
 from protocol.vm.view import View
 from tests.protocol.founded import DAY, DOC, c
 from tests.protocol.ledger_world import person
-from tests.web.staff.counter_steps import post, set_value
+from tests.web.staff.counter_steps import post, set_value, write_portrait
 from tests.web.staff.inspection import inspect
 
 pytestmark = [pytest.mark.cluster, pytest.mark.essential]
@@ -134,14 +134,17 @@ def test_p13_a_director_follows_a_link_to_old_and_new_values_on_a_phone_and_a_fa
     assert coop.ask("recovery", "recovery", office.who("tumaini").address).confirmed
 
 
-def test_a_second_officer_compares_a_changed_phone_number_and_ends_its_waiting_period(office):
+def test_a_second_officer_compares_a_changed_name_photo_and_phone_number(office, tmp_path):
     registrar = office.laptop("registrar", "members/6/edit")
     set_value(registrar, "phones", "0722 000111")
+    set_value(registrar, "name", "Tumaini Otieno")
+    registrar.choose("Choose a photo", write_portrait(tmp_path / "new.png"))
     registrar.click("Review changes")
-    post(registrar, "await a second officer, or 48 hours")
+    post(registrar, "awaits a second officer")
     supervisor = office.laptop("supervisor", "approvals")
-    compared = "On file now 0700 000010 New contact details 0722 000111"
-    supervisor.see("Tumaini Wambiro (no. 6)", compared, "Your approval would put it into effect at once.")
+    compared = "0700 000010 → 0722 000111"
+    supervisor.see("Tumaini Wambiro (no. 6)", compared, "Tumaini Wambiro → Tumaini Otieno")
+    assert supervisor.run("document.querySelector('.approval canvas.photo').width") == 120
     inspect(supervisor, "approvals-contacts", ["en"])
     supervisor.click("Approve and sign")
     supervisor.sign(compared)

@@ -83,7 +83,11 @@ def edit_at_the_same_time(office, registrar):
     other = {"details": record["details"] | {"address": "Hill Road 2"}, "contacts": record["contacts"]}
     versions = {"previous": record["commitment"], "previousContacts": record["contactsCommitment"]}
     upload = ask(registrar, "directory_putRecord", account=record["account"], **other, **versions)
-    office.coop.do(who("registrar"), *read_calls(upload["calls"], office.town.gateway.service.facts.hrp))
+    office.coop.file(
+        who("registrar"),
+        [who("teller")],
+        *read_calls(upload["request"], office.town.gateway.service.facts.hrp),
+    )
     registrar.click("Review changes")
     registrar.see("Somebody else has changed these details", "Address: – → Hill Road 2, by Salma Kiptavo")
     assert not registrar.run("document.querySelector('dialog').open")
@@ -99,8 +103,8 @@ def test_the_registrar_onboards_and_edits_a_person_whose_phone_a_teller_activate
     edit_at_the_same_time(office, registrar)
     fill_in(registrar, phones="0722 000111")
     registrar.click("Review changes")
-    post(registrar, "0711 222333 → 0722 000111", "await a second officer, or 48 hours")
-    registrar.see("New contact details await a second officer, or 48 hours: 0722 000111")
+    post(registrar, "0711 222333 → 0722 000111", "awaits a second officer")
+    registrar.see("This change awaits a second officer. Phone numbers 0711 222333 → 0722 000111")
     approve_request(office, "supervisor")
     registrar.see("Phone numbers 0711 222333 0722 000111 Salma Kiptavo", "KYC verified")
     registrar.click("Add a note")

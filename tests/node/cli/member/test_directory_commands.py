@@ -59,7 +59,10 @@ def test_staff_search_show_and_edit_and_a_member_sees_only_their_own_record(town
     assert "same phone number: member 5" in edited and "verified again" not in edited
     shown = town.ok("m0", "directory show")
     assert "waits for a second officer" in shown
-    town.ok("till", "--yes approvals approve 1")
+    approval = town.ok("till", "--yes approvals approve 1")
+    assert (
+        'address: from "" to "Mill Lane 3"' in approval and 'email: still "tumaini@members.test"' in approval
+    )
     assert 'Salma Kiptavo changed address from "" to "Mill Lane 3"' in town.ok("m0", "directory show")
     assert town.json("till", "directory show 4")["contacts"]["phones"] == ["0700 000011"]
     for line, refusal in (

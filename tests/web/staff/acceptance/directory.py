@@ -61,6 +61,8 @@ def step_03_duplicates_and_simultaneous_edits(people):
         fill_in(registrar, address=address)
     first.click("Review changes")
     post(first, "Hill Road 2")
+    people.approve("supervisor", NAME, "– → Hill Road 2")
+    second.see("Somebody else has changed these details")
     second.click("Review changes")
     second.see("Somebody else has changed these details", "Address: – → Hill Road 2, by Jabari Ndolewa")
     assert not second.run("document.querySelector('dialog').open")
@@ -70,8 +72,8 @@ def step_04_a_changed_phone_number_shows_its_author_and_keeps_the_kyc(people):
     registrar = people.laptop("registrar", f"members/{newcomer(people)}/edit")
     fill_in(registrar, phones="0722 000111")
     registrar.click("Review changes")
-    post(registrar, "0711 222333 → 0722 000111", "await a second officer, or 48 hours")
-    people.approve("supervisor", NAME, "On file now 0711 222333 New contact details 0722 000111")
+    post(registrar, "0711 222333 → 0722 000111", "awaits a second officer")
+    people.approve("supervisor", NAME, "0711 222333 → 0722 000111")
     registrar.see("Phone numbers 0711 222333 0722 000111 Salma Kiptavo", "KYC verified")
 
 

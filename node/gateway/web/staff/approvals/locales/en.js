@@ -1,6 +1,6 @@
 // The English texts of the screen Approvals.
 export const TEXTS = {
-  'approvals.admitted': 'Verified since the last countersignature',
+  'approvals.admitted': 'Verified by this registrar in the running sum',
   'approvals.against': '{who} voted against: “{reason}”',
   'approvals.alreadyDecided': 'Already decided',
   'approvals.amount': 'Amount',

@@ -1,6 +1,6 @@
 // The Chinese texts of the screen Approvals.
 export const TEXTS = {
-  'approvals.admitted': '上次复核后核对过身份的社员',
+  'approvals.admitted': '本期由这位登记员核对过身份的社员',
   'approvals.against': '{who}投了反对票：“{reason}”',
   'approvals.alreadyDecided': '已经办结',
   'approvals.amount': '金额',

@@ -43,7 +43,7 @@ export const TEXTS = {
   'dashboard.todo.stopped': '服务器 {operator} 没有响应',
   'dashboard.todo.countedShort': '{name}的现金箱盘点短款 {sum}，等待复核',
   'dashboard.todo.countedOver': '{name}的现金箱盘点长款 {sum}，等待复核',
-  'dashboard.todo.reportedShort': '{name} 的钱箱曾报短款 {sum}，须重新盘点',
+  'dashboard.todo.reportedShort': '{name} 的现金箱曾报短款 {sum}，须重新盘点',
   'dashboard.todo.closedShort': '{name}的现金箱结账短款 {sum}',
   'dashboard.todo.closedOver': '{name}的现金箱结账长款 {sum}',
   'dashboard.todo.owed': '{name}尚欠短款 {sum}',

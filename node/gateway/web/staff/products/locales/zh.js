@@ -50,7 +50,7 @@ export const TEXTS = {
   'products.dismiss': '免去全部职务',
   'products.link': '登记社员号',
   'products.membership': '本人的社员身份（另有社员账户时填写）',
-  'products.tillHolds': '钱箱里还有 {sum}。',
+  'products.tillHolds': '现金箱里还有 {sum}。',
   'products.cashTo': '由谁接收现金？',
   'products.cashToBank': '由资金保管方送存银行',
   'products.keeps': '此人仍保留这些职务：{roles}。',

@@ -34,7 +34,7 @@ export const TEXTS = {
   'till.notCounted': '尚未盘点',
   'till.held': '{sum} 已预留',
   'till.countWaits': '等待第二人确认',
-  'till.voidsCount': '这笔业务将使钱箱的盘点作废。请先让第二人确认盘点。',
+  'till.voidsCount': '这笔业务将使现金箱的盘点作废。请先让第二人确认盘点。',
   'till.difference': '差额',
   'till.owed': '出纳应补的短款',
   'till.movedSince': '盘点后又有收付，请重新盘点。',

@@ -13,9 +13,10 @@ from node.client.describe.calls import describe_call
 from node.client.describe.module_proposals import explain_adoption
 from node.client.describe.values import say_title
 from node.client.instructions import list_calls, name_call, unwrap
-from node.client.lookups import find_title
-from node.common.i18n.message import Translator, _
-from node.common.i18n.rule_changes import explain_upgrade, format_changes
+from node.client.lookups import find_title, try_asking
+from node.common.i18n.limits import LIMITS, say_adopted
+from node.common.i18n.message import Message, Translator, _
+from node.common.i18n.rule_changes import adopts_limits, explain_upgrade, format_changes
 from node.common.i18n.shared_messages import ABOUT
 from node.common.i18n.translation import translate
 from node.common.journal.memo_text import format_line
@@ -33,9 +34,22 @@ def describe_program(raw: bytes, words: CallParser) -> list[str]:
     lines, name_type = [], partial(find_title, words.client, "proposal type")
     for call in list_calls(raw):
         explained = explain_upgrade(call) or explain_adoption(call, name_type)
+        if explained and adopts_limits(call):
+            explained = (*explained, *_describe_adopted_limits(words))
         changes = format_changes(explained, partial(translate, language=words.language))
         lines += changes or _describe_named(call, words) or [describe_call(call, words)]
     return [f"  {format_line(line)}" for line in lines]
+
+
+def _describe_adopted_limits(words: CallParser) -> list[Message]:
+    """Say for each currency which limits on officers the co-op would get, unless it has them already."""
+    lines = []
+    for row in try_asking(words.client, "assets_assets", after=0).get("value", ()):
+        asset = int(row["asset"])
+        found = try_asking(words.client, "controls_getAmounts", asset=asset)
+        if found and not found["isInForce"]:
+            lines.append(say_adopted({name: words.format_amount(int(found[name]), asset) for name in LIMITS}))
+    return lines
 
 
 def _describe_named(call: Value, words: CallParser) -> list[str]:

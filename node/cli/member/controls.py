@@ -7,6 +7,7 @@ from cyclopts import App
 
 from node.cli.member.actions import act, show_receipt
 from node.cli.member.actor import open_actor
+from node.cli.member.limits import limits
 from node.cli.member.member_session import session, tr
 from node.cli.member.review_lists import describe_exceptions, describe_review
 from node.client.describe.officer_names import OfficerNames
@@ -20,6 +21,7 @@ from protocol.contracts.controls import imprest
 from protocol.money import compute_day, date_from_days
 
 controls_app = App(name="controls", help="Show what each office can do alone, and which controls are waived.")
+controls_app.command(limits)
 
 
 @controls_app.default

@@ -6,10 +6,12 @@ from typing import Annotated, Any, Final, Literal
 
 from cyclopts import App, Parameter
 
+from node.backoffice.terms.describe import describe_program
 from node.cli.card_file import is_card_file, load_card
 from node.cli.member.actor import open_actor
 from node.cli.member.decisions import decide
 from node.cli.member.member_session import session, tr
+from node.client.arguments import pin_program
 from node.client.describe.validators import ENGINE_NAMES
 from node.client.next_epoch import (
     check_change,
@@ -27,7 +29,7 @@ from node.client.parameters import check_value, find_row, format_row
 from node.client.profile import is_address
 from node.common.failure import Exit, Failure
 from node.common.i18n.message import Message, _, join_messages
-from node.common.i18n.rule_changes import list_newer
+from node.common.i18n.rule_changes import adopts_limits, list_newer
 from node.common.i18n.shared_messages import NOTHING_PROPOSED
 from node.common.journal.memo_text import format_line
 from protocol.builtins import LATER_VERSIONS, REGISTRY
@@ -210,6 +212,9 @@ def upgrade(
         raise Failure(NOTHING_PROPOSED, why, _("see: coop upgrades"), "cli.nothing")
     calls = [upgrades.upgrade.instruction(*one, package, from_height) for one in versions.values()]
     title = tr("New rules for {subjects}", subjects=join_messages(versions))
+    if adoptions := tuple(filter(adopts_limits, calls)):
+        program = pin_program(adoptions, actor.words.contracts)
+        session.terminal.note("\n".join(describe_program(program, actor.words)))
     decide(actor, tuple(calls), title, vote=vote, dry_run=dry_run)
 
 

@@ -4,6 +4,7 @@ from collections.abc import Mapping
 from typing import Final
 
 from node.common.i18n.message import Message, _
+from node.common.i18n.shared_messages import TWO_SENTENCES
 
 LIMITS: Final = {
     "petty": (_("Petty limit"), _("What may single officers approve in a month, in all?")),
@@ -24,3 +25,9 @@ def say_amounts(amounts: Mapping[str, str]) -> Message:
         "The petty limit is {petty}, the counter limit {counter}, the payment limit {payment}, the till "
         "limit {till} and the review limit {review}."
     )(**amounts)
+
+
+def say_adopted(amounts: Mapping[str, str]) -> Message:
+    """Say which limits a co-op would get."""
+    first = _("These limits would follow from the present payment tiers, bylaws and tellers' limits.")
+    return TWO_SENTENCES(first=first, second=say_amounts(amounts))

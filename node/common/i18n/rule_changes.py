@@ -7,6 +7,7 @@ from node.common.i18n.message import Message, _
 from protocol.builtins import BUILTINS, LATER_VERSIONS, NEWEST, REGISTRY, RULE_SETS
 from protocol.codec import Value
 from protocol.contracts import privacy
+from protocol.contracts.controls_rules import ControlsRules
 from protocol.contracts.registry import contract as registry
 from protocol.vm.contract import Contract
 from protocol.vm.program import NO_ACTOR
@@ -153,6 +154,14 @@ def explain_upgrade(call: Value) -> tuple[Message, ...]:
             if later and later in LATER_VERSIONS and fingerprint == later.compute_fingerprint():
                 return explain_version(later)
     return ()
+
+
+def adopts_limits(call: Value) -> bool:
+    """Return whether a call decides a version of `controls` that has the five limits on officers."""
+    match call:
+        case (contract, method, _, (ControlsRules.CONTRACT, int(version), *_)):
+            return (contract, method) == UPGRADE and version >= ControlsRules.imprest_limits.version
+    return False
 
 
 class Newer(NamedTuple):

@@ -1,4 +1,4 @@
-"""RPC methods of internal control: the approvals queue, and the officers by member number."""
+"""RPC methods of internal control: the queue, the five limits, and the officers by member number."""
 
 from collections.abc import Iterator
 from typing import Annotated, Any, Final
@@ -10,13 +10,16 @@ from node.backoffice.controls.standing import Standing
 from node.client.json_values import parse_network_address, to_hex
 from node.gateway.dispatch import Method, NoParams
 from node.gateway.methods.due import open_moment
+from node.gateway.methods.officers import AssetParams
 from node.gateway.methods.param_types import AddressParam, Params
 from node.gateway.permissions.common import MEMBERS_AND_OFFICERS, OWN_ADDRESS
 from node.gateway.schemas import Form
 from node.gateway.service import Call
 from protocol.chain.receipt import decode_receipt
 from protocol.contracts.acts import DutyKind
+from protocol.contracts.controls.amounts import get_amounts
 from protocol.contracts.controls.officers import Officers
+from protocol.contracts.controls_rules import ControlsRules
 from protocol.contracts.members.methods import Attested
 from protocol.contracts.members.records import find_by_account
 from protocol.types import Address
@@ -112,6 +115,25 @@ class NamedOfficers(Form):
     items: list[NamedOfficer]
 
 
+class OfficerLimits(Form):
+    """The five limits on officers. Unless they are in force, the co-op would get them on adoption."""
+
+    is_in_force: bool
+    petty: str
+    counter: str
+    payment: str
+    till: str
+    review: str
+
+
+async def get_limits(call: Call, params: AssetParams) -> OfficerLimits:
+    """Return the five limits on officers, also before their adoption."""
+    with call.view() as view:
+        return OfficerLimits.of(
+            get_amounts(view, params.asset), is_in_force=ControlsRules.after(view).imprest_limits
+        )
+
+
 async def list_approvals(call: Call, params: QueueParams) -> ApprovalPage:
     """List what waits for approval, as far as an account may see it."""
     reader = parse_network_address(params.address, call.facts.hrp)
@@ -198,6 +220,14 @@ METHODS: tuple[Method[Any], ...] = (
             "item": "name of one item, such as 12 or payment-3",
             "skip": "how many items to leave out",
         },
+    ),
+    Method(
+        "controls_getAmounts",
+        AssetParams,
+        OfficerLimits,
+        "The five limits on officers, or those that their adoption would bring.",
+        get_limits,
+        access=MEMBERS_AND_OFFICERS,
     ),
     Method(
         "approvals_listOfficers",

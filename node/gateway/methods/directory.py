@@ -2,6 +2,7 @@
 
 from base64 import b64encode
 from collections.abc import Iterable
+from dataclasses import replace
 from typing import Annotated, Any, Final, Literal, TypeAlias
 
 import msgspec
@@ -22,7 +23,7 @@ from node.gateway.methods.param_types import AddressParam, Number, Params
 from node.gateway.permissions import engagements, owners
 from node.gateway.permissions.common import DOCUMENT_READERS
 from node.gateway.permissions.office_reads import log_reading
-from node.gateway.permissions.offices import SEARCHING, STAFF
+from node.gateway.permissions.offices import BOOKKEEPER, SEARCHING, STAFF, caller_holds
 from node.gateway.schemas import Form
 from node.gateway.service import Call
 from protocol.contracts.directory.entries import (
@@ -323,6 +324,8 @@ async def get_document(call: Call, params: DirectoryDocumentParams) -> Directory
         if (entry := find_document(view, from_hex(params.commitment))) is None:
             raise RpcFailure("directory.no_document", rule="directory.document")
         member = find_member_number(view, entry.account)
+    if call.caller.is_by_office and entry.account != COOP and not caller_holds(call, *STAFF):
+        raise RpcFailure("rpc.not_yours", method="directory_getDocument")  # A bookkeeper reads vouchers only.
     await log_reading(call, "directory_getDocument", () if member is None else (member,), is_repeated=True)
     document = _read_document(call, entry, with_data=True)
     if document.topic == FINDING_TOPIC:  # `staff_listFindings` gives these to their readers alone.
@@ -420,7 +423,7 @@ METHODS: tuple[Method[Any], ...] = (
         "For staff: a note or an attachment, by its digest.",
         get_document,
         (*UNAVAILABLE, "directory.no_document", "reader.no_log"),
-        access=DOCUMENT_READERS,
+        access=replace(DOCUMENT_READERS, offices=(BOOKKEEPER, *STAFF)),
         param_texts=_TEXTS,
     ),
     Method(

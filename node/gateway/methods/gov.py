@@ -10,10 +10,12 @@ import msgspec
 
 from node.client.describe.validators import explain_change
 from node.client.json_values import choice_json, from_hex, parse_network_address, record_json
+from node.common.amounts import format_amount
 from node.common.ballot_checks import check_handed, decode_ballot
 from node.common.error_catalog import by_code
+from node.common.i18n.limits import LIMITS, say_adopted
 from node.common.i18n.message import Message, _
-from node.common.i18n.rule_changes import explain_upgrade
+from node.common.i18n.rule_changes import adopts_limits, explain_upgrade
 from node.common.ipc.messages import KeepBallot
 from node.common.rpc_errors import RpcFailure
 from node.gateway.dispatch import Method, NoParams, Scope
@@ -23,6 +25,7 @@ from node.gateway.methods.epochs import get_migration
 from node.gateway.methods.modules import explain_module_call
 from node.gateway.methods.param_types import AddressParam, At, Hex, Params
 from node.gateway.permissions import engagements, owners
+from node.gateway.permissions.audiences import sees_governance
 from node.gateway.permissions.callers import find_signed_in
 from node.gateway.permissions.common import OWN_ADDRESS, PUBLIC
 from node.gateway.schemas import CallForm, Form, program_form, read_words
@@ -32,6 +35,9 @@ from protocol import codec
 from protocol.chain.receipt import decode_receipt
 from protocol.chain.transaction import decode_signed
 from protocol.codec import Value
+from protocol.contracts.assets.records import ASSETS
+from protocol.contracts.controls.amounts import get_amounts
+from protocol.contracts.controls_rules import ControlsRules
 from protocol.contracts.members.records import find_by_account
 from protocol.contracts.registry import epochs
 from protocol.contracts.stored import load_program
@@ -279,11 +285,28 @@ async def _list_changes(call: Call, raw: bytes) -> list[list[dict[str, str]]]:
     match codec.decode(raw, len(raw)) if raw else None:
         case (_, tuple(calls)):
             changes = [
-                explain_upgrade(made) or explain_module_call(call, made) or await _explain_epoch(call, made)
+                _explain_upgrade(call, made)
+                or explain_module_call(call, made)
+                or await _explain_epoch(call, made)
                 for made in calls
             ]
             return [[line.render_all() for line in lines] for lines in changes]
     return []
+
+
+def _explain_upgrade(call: Call, made: Value) -> list[Message]:
+    """Say what a new version changes. Members are also told which limits on officers it would bring."""
+    lines = list(explain_upgrade(made))
+    if lines and adopts_limits(made) and sees_governance(call):
+        with call.view() as view:
+            for key, asset in () if ControlsRules.after(view).imprest_limits else ASSETS.scan(view):
+                amounts = get_amounts(view, ASSETS.parts(key)[0])
+                shown = {
+                    name: format_amount(getattr(amounts, name), asset.decimals, asset.symbol)
+                    for name in LIMITS
+                }
+                lines.append(say_adopted(shown))
+    return lines
 
 
 async def _explain_epoch(call: Call, made: Value) -> list[Message]:

@@ -10,7 +10,6 @@ from node.gateway.service import Call
 from protocol.contracts.auth import is_open
 from protocol.contracts.controls.officers import Officers
 from protocol.contracts.members.records import MemberStatus, find_by_account, get_member
-from protocol.contracts.treasury.records import TREASURER
 from protocol.types import Address
 from protocol.vm.view import View
 
@@ -26,8 +25,8 @@ def _belongs(view: View, account: Address) -> bool:
     return is_admitted(view, account) or Officers(view).is_officer(account)
 
 
-def _is_active_or_treasurer(view: View, account: Address) -> bool:
-    if account in Officers(view).list_holders(TREASURER):
+def _is_active_or_preparer(view: View, account: Address) -> bool:
+    if Officers(view).may_prepare(account):
         return True
     member = find_by_account(view, account)
     return member is not None and get_member(view, member).status == MemberStatus.ACTIVE
@@ -47,4 +46,6 @@ def sees_governance(call: Call) -> bool:
 ACCOUNT_HOLDERS: Final = Audience("anyone who has an account", is_open)
 MEMBERS: Final = Audience("any member", is_admitted)
 MEMBERS_AND_OFFICERS: Final = Audience("any member or officer", _belongs)
-ACTIVE_MEMBERS_AND_TREASURERS: Final = Audience("any active member or treasurer", _is_active_or_treasurer)
+ACTIVE_MEMBERS_AND_TREASURERS: Final = Audience(
+    "any active member, or officer who prepares payments", _is_active_or_preparer
+)

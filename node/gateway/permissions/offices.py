@@ -11,6 +11,7 @@ from protocol.contracts.controls.officers import Officers
 from protocol.contracts.controls.roles import CASHIER as CASHIER
 from protocol.contracts.controls.roles import CUSTODIAN as CUSTODIAN
 from protocol.contracts.controls.roles import LOAN_OFFICER as LOAN_OFFICER
+from protocol.contracts.controls.roles import MANAGER as MANAGER
 from protocol.contracts.controls.roles import SUPERVISORS as SUPERVISORS
 from protocol.contracts.lending.product_records import PRODUCTS
 from protocol.contracts.members.records import BOARD as BOARD
@@ -20,8 +21,6 @@ from protocol.vm.view import View
 
 DESK: Final = "desk"
 COMPLIANCE: Final = "compliance"
-MANAGER: Final = "manager"
-"""Reads what the board reads. No contract gives this role any power."""
 COMMITTEE: Final = "credit"
 """Also stands for any other role that a loan product names as its committee."""
 ENGAGED: Final = "engaged"
@@ -31,8 +30,8 @@ READ_ALL: Final = (BOARD, MANAGER, SUPERVISORS)
 COUNTER: Final = (CASHIER, DESK, REGISTRAR, *READ_ALL)
 TILLS: Final = (CASHIER, CUSTODIAN, TREASURER, *READ_ALL)
 LENDING: Final = (LOAN_OFFICER, COMMITTEE, *READ_ALL)
-ACCOUNTING: Final = (TREASURER, *READ_ALL)
-BANKING: Final = (BOOKKEEPER, *ACCOUNTING)
+ACCOUNTING: Final = (BOOKKEEPER, TREASURER, *READ_ALL)
+BANKING: Final = ACCOUNTING
 STAFF: Final = (CASHIER, DESK, REGISTRAR, LOAN_OFFICER, COMMITTEE, TREASURER, COMPLIANCE, *READ_ALL)
 """Who opens the file of one member at a time."""
 SEARCHING: Final = (BOOKKEEPER, *STAFF)

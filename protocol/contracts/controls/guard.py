@@ -25,6 +25,8 @@ from protocol.vm.contract import Contract, Method, Role, Signed
 from protocol.vm.kinds import ADDRESS
 
 _ALSO_FOR_PREPARERS: Final = ("treasury.request", "treasury.book", "bank.release_entry")
+_PREPARED_FOR_THE_BOARD: Final = ("treasury.close_year", "surplus.plan")
+"""Staff may file these, and a resolution still decides them."""
 _ALSO_FOR_THE_BOARD: Final = ("assets.set_cashier", "members.attest_kyc")
 """A resolution may appoint a teller within the cash ceiling, and verify a registrar, who cannot do so alone.
 """
@@ -58,6 +60,8 @@ def list_added_roles(contract: Contract, method: Method) -> tuple[str, ...]:
     name = _name(contract, method)
     if name in _ALSO_FOR_PREPARERS or (name and BOOKKEEPER in list_roles(method)):
         return PREPARERS
+    if name in _PREPARED_FOR_THE_BOARD:
+        return (BOOKKEEPER, *SECOND_OFFICERS)
     if name in REPLACED and contract.name == "treasury":
         return (*SECOND_OFFICERS, BOARD)
     if name == "assets.lift_freeze":

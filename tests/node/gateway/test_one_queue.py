@@ -138,6 +138,12 @@ def test_what_two_treasurers_could_not_pass_is_completed_after_the_adoption(tmp_
         assert [show(town, TREASURER, stuck)[key] for key in ("missing", "eligible")] == [2, []]
         applicant = coop.do(coop.registrar, c("members.apply", 1, person("new"), DOC, None))
         request, _ = coop.file(person("d0"), (), c("members.decline", applicant))
+        assert "Review limit: 500,000.00" in town.ok(MEMBER, "controls limits")
+        said = town.ok("d0", "--yes network upgrade controls --vote")
+        assert "the manager can suspend staff" in said and "the payment limit 50,000.00" in said
+        newest = max(one["proposal"] for one in town.sign_in(MEMBER).call("gov_list", state="draft")["items"])
+        assert "the payment limit 50,000.00" in town.ok(MEMBER, f"vote show {newest}")
+        town.ok("d0", f"--yes vote withdraw {newest}")
         coop.adopt_newest()
         assert [one["item"] for one in ask(town, MANAGER, "staff_listApprovals")["items"]] == [
             str(request),
@@ -148,3 +154,24 @@ def test_what_two_treasurers_could_not_pass_is_completed_after_the_adoption(tmp_
         town.ok(TREASURER2, f"--yes approvals retry {stuck}")
         town.ok(MANAGER, f"--yes approvals approve {unsigned}")
         assert read_shillings(coop, person(MEMBER)) == before + 38_400
+
+
+def test_the_board_lowers_a_limit_and_a_rise_goes_to_the_members(town):
+    request = town.file("d0", "controls limits --payment 30,000")
+    for name in ("d1", "d2"):
+        town.ok(name, f"--yes approvals approve {request}")
+    assert "it is put to a vote" in town.ok("d0", "--yes controls limits --payment 80,000")
+    assert "may not exceed" in town.run("d0", "--yes controls limits --review 20,000")[1]
+    assert "Payment limit: 30,000.00" in town.ok(MEMBER, "controls limits")
+
+
+def test_staff_file_the_closing_of_a_year_and_only_the_board_passes_it(town):
+    coop = town.coop
+    coop.run(seconds=365 * DAY)
+    coop.wait(DAY)
+    request, _ = coop.file(person(BOOKKEEPER), (), c("treasury.close_year", 1, 2026))
+    assert coop.approve(person(MANAGER), request).code != 0
+    for name in DIRECTORS[:3]:
+        assert coop.ask("treasury", "closed_year", 1, 2026) is None
+        town.ok(name, f"--yes approvals approve {request}")
+    assert coop.ask("treasury", "closed_year", 1, 2026) is not None

@@ -199,7 +199,7 @@ def test_p13_a_program_of_the_founding_board_is_a_resolution_and_a_groups_stays_
         assert show(town, "d1", f"program-{private}")["found"] is None
 
 
-def test_a_change_of_contact_details_waits_for_the_officers_who_can_end_its_waiting_period(town):
+def test_a_change_of_contact_details_waits_for_a_second_officer(town):
     coop, registrar, member = town.coop, who("registrar"), who("tumaini")
     old, new = crypto.sha256(b"old"), crypto.sha256(b"new")
     coop.do(
@@ -207,7 +207,18 @@ def test_a_change_of_contact_details_waits_for_the_officers_who_can_end_its_wait
     )
     coop.file(registrar, (), c("directory.set_contacts", member, old, new))
     waiting = [handle for handle in OFFICERS if ask(town, handle, "staff_countApprovals")["count"]]
-    assert waiting == ["director", "director2", "director3", "teller", "teller2", "supervisor"]
+    assert waiting == [
+        "director",
+        "director2",
+        "director3",
+        "treasurer",
+        "treasurer2",
+        "treasurer3",
+        "manager",
+        "teller",
+        "teller2",
+        "supervisor",
+    ]
     (item,) = ask(town, "supervisor", "staff_listApprovals")["items"]
     assert approve(coop, "supervisor", item) == 0
     assert show(town, "supervisor", item["item"])["found"]["decision"]["outcome"] == "done"

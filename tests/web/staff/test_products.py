@@ -7,7 +7,7 @@ import pytest
 from node.gateway.page_files import FOLDER
 from protocol.contracts.bank.keys import digest_number
 from protocol.contracts.bank.records import get_linked
-from protocol.contracts.controls.duties import DUTIES
+from protocol.contracts.controls.duties import DUTIES, IMPREST_DUTIES, MERGED
 from protocol.vm.view import View
 from tests.node.staffed_office import PEOPLE
 from tests.protocol.founded import DAY
@@ -138,7 +138,10 @@ def test_limits_and_a_recall_are_put_to_the_members(office):
 
 def test_the_limits_leave_out_exactly_the_duties_that_have_none():
     fixed = [int(number) for number, duty in DUTIES.items() if not duty.is_adjustable]
-    assert f"FIXED_DUTIES = {fixed};" in (FOLDER / "staff/products/rules.js").read_text(encoding="utf-8")
+    bylaw = sorted(int(number) for number, duty in IMPREST_DUTIES.items() if duty.is_adjustable)
+    source = (FOLDER / "staff/products/rules.js").read_text(encoding="utf-8")
+    for name, numbers in (("FIXED", fixed), ("BYLAW", bylaw), ("MERGED", sorted(map(int, MERGED)))):
+        assert f"{name}_DUTIES = {numbers};" in source
 
 
 def test_a_director_links_a_bank_account_with_its_number_and_a_rule(office):

@@ -41,12 +41,13 @@ from node.gateway.methods.staff.long_reports import (
     refusing,
 )
 from node.gateway.permissions import engagements
-from node.gateway.permissions.offices import ACCOUNTING, CUSTODIAN, TREASURER
+from node.gateway.permissions.offices import ACCOUNTING, CUSTODIAN
 from node.gateway.redaction import list_legs
 from node.gateway.schemas import Form
 from node.gateway.service import Call
 from protocol.contracts.assets.custody import compute_books
 from protocol.contracts.assets.records import CUSTODIANS, get_asset
+from protocol.contracts.controls.roles import PREPARERS
 from protocol.contracts.directory.records import COOP
 from protocol.contracts.ledger.accounts import REF_BYTES_MAX
 from protocol.contracts.surplus.records import PlanState
@@ -434,7 +435,7 @@ METHODS: tuple[Method[Any], ...] = (
         "The bad rows of a payment list by member number, and what is left to pay of it.",
         get_batch,
         (*REPORT_ERRORS, "list.unreadable"),
-        access=Access(offices=(TREASURER,), names_officer=True),
+        access=Access(offices=PREPARERS, names_officer=True),
         param_texts={
             **TICKET_TEXT,
             "name": "of the file",

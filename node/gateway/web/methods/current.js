@@ -22,6 +22,7 @@ const CURRENT = {
   'controls.set_cash_ceiling': ({ asset }) => read('controls_cashCeiling', { asset }),
   'controls.set_limits': async ({ duty, asset }) =>
     (await read('controls_duties', { asset: asset || 1 }))?.find((one) => one.duty === duty),
+  'controls.set_amounts': ({ asset }) => read('controls_amounts', { asset }),
   'credit.set_table': ({ asset }) => read('credit_bands', { asset }),
   'members.define_role': ({ role }) => read('members_role', { role }),
   'members.set_dormancy': () => read('members_dormancyRule'),

@@ -59,7 +59,7 @@ function account(bank, access) {
       'div.buttons',
       custodian === user.address && signButton(t('accounting.recordStatement'), record),
       access.covers('books') && link(ledgerRoute(access, BANK), 'bankEntries'),
-      holds('treasurer', 'board') && [
+      (access.preparesAll || holds('treasurer', 'board')) && [
         link(`accounting/journal/${EXPENSES}/${BANK}`, 'bankCharge'),
         link(`accounting/journal/${BANK}/${OTHER_INCOME}`, 'bankInterest'),
       ],

@@ -78,7 +78,7 @@ function closeButton({ year, missing, result }) {
   ];
 }
 
-function nextStep(year, request) {
+function nextStep(year, request, access) {
   if (!year.isOver) return h('p.soft', t('accounting.closableFrom', { day: dateOfDay(year.lastDay + 1) }));
   if (year.isClosed)
     return h(
@@ -87,10 +87,10 @@ function nextStep(year, request) {
       h('a.button.quiet', { href: `#reports/annual/${year.year}` }, t('reports.name.annual')),
     );
   if (request) return waitingBanner(request, t('accounting.closingWaits'));
-  return holds('board') ? closeButton(year) : h('p.soft', t('accounting.boardCloses'));
+  return access.preparesAll || holds('board') ? closeButton(year) : h('p.soft', t('accounting.boardCloses'));
 }
 
-export function closingTab({ month, year, request }) {
+export function closingTab({ month, year, request, access }) {
   const state = year.isClosed ? 'closed' : year.isOver ? 'over' : 'running';
   const period = t('reports.period', { first: dateOfDay(year.firstDay), last: dateOfDay(year.lastDay) });
   return h(
@@ -102,7 +102,7 @@ export function closingTab({ month, year, request }) {
       h('div', h('p.soft', t('accounting.netResult', { period })), h('p.headline', price(year.result))),
       statements(year),
       state === 'over' && yearChecks(year),
-      nextStep(year, request),
+      nextStep(year, request, access),
     ),
   );
 }

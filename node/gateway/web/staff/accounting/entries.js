@@ -1,4 +1,4 @@
-// Expenses and journal entries: their lists, and the forms that request them. Other treasurers approve them.
+// Expenses and journal entries: their lists, and the forms that request them. Other officers approve them.
 import { act } from '../../act.js';
 import { amountField, clearDraft, draft, form, write } from '../../controls.js';
 import { h, redraw } from '../../dom.js';
@@ -7,6 +7,7 @@ import { me } from '../../me.js';
 import { amount, price } from '../../money.js';
 import { facts } from '../../parts.js';
 import { ask } from '../../rpc.js';
+import { describeNeeds, loadNeeds } from '../approvals/needs.js';
 import { list } from '../list.js';
 import { badge, panel, split } from '../parts.js';
 import { loadPeople, memberPicker, person, personText, pickedMember } from '../people.js';
@@ -23,9 +24,9 @@ const TONES = { requested: 'warn', approved: 'warn', paid: 'good', rejected: 'pl
 /** What stands in the place of a member who is needed and was not chosen. */
 const MISSING = null;
 
-export async function loadEntries() {
+export async function loadEntries(_rest, access) {
   const { asset } = me;
-  const mayPost = holds('treasurer', 'board');
+  const mayPost = access.preparesAll || holds('treasurer', 'board');
   const data = await ask({
     lists: ['staff_listEntries', { asset }],
     banks: mayPost && ['staff_listBankAccounts', { asset }],
@@ -116,6 +117,8 @@ const bankOptions = (banks) =>
     banks.length > 1 ? t('accounting.bankOf', { who: personText(custodian) }) : t('accounting.bankAccount'),
   ]);
 
+const tillOption = ({ teller }) => [`${TILL} ${teller}`, t('accounting.tillOf', { who: personText(teller) })];
+
 const yearField = ({ lists: { openYear } }) =>
   openYear !== null && selectField('year', t('accounting.year'), yearOptions(openYear));
 
@@ -159,11 +162,14 @@ async function request(data, name, values, description) {
   const voucher = await recordVoucher(description);
   await loadPeople([values.payee, values.debit?.holder, values.credit?.holder]);
   const file = draft.voucher?.name;
-  await act([[name, { ...values, document: voucher.document }], ...voucher.calls], {
+  /** @type {import('../../calls.js').Call} */
+  const filing = [name, { ...values, document: voucher.document }];
+  const needs = await loadNeeds(filing);
+  await act([filing, ...voucher.calls], {
     say: (call, options) => describeCall(data.lists, call, options),
     more: () => [
       facts(description && [t('accounting.description'), description], file && [t('accounting.file'), file]),
-      h('p.soft', t('accounting.needsApproval')),
+      needs && [describeNeeds(needs), h('p.soft', t('accounting.needsApproval'))],
     ],
     done: clearDraft,
   });
@@ -175,6 +181,7 @@ function expenseForm(data) {
     ...bankOptions(data.banks),
     ...lines.map(({ line, name, left }) => [`line ${line}`, t('accounting.lineLeft', { name, sum: amount(left) })]),
     [String(PAYABLES), t('accounting.unpaidBill')],
+    ...data.lists.tills.map(tillOption),
   ];
   const source = selected('source', sources);
   const line = source.startsWith('line') && Number(source.split(' ')[1]);

@@ -11,7 +11,6 @@ import { list } from '../list.js';
 import { banner, panel, technical } from '../parts.js';
 import { capitalised, selectField, selected } from '../reports/fields.js';
 import { awaitReport } from '../reports/long.js';
-import { holds } from '../user.js';
 
 /** @typedef {import('../list.js').Column} Column */
 
@@ -116,8 +115,8 @@ function readTerms(values, year, choices) {
 /** What is in the form; a preview counts only while that stays the same. */
 const typed = () => JSON.stringify({ ...draft, preview: null });
 
-/** @param {number} year @param {any} choices */
-export function planForm(year, choices) {
+/** @param {number} year @param {any} choices @param {boolean} maySubmit */
+export function planForm(year, choices, maySubmit) {
   draft.lines ??= [0];
   draft['name-0'] ??= t('accounting.dividend');
   function add() {
@@ -198,7 +197,7 @@ export function previewPanel() {
     sumsList('examples', outcome.examples),
     h(
       'div.foot',
-      holds('board') ? signButton(t('accounting.submitPlan'), send) : h('p.soft', t('accounting.boardSubmits')),
+      maySubmit ? signButton(t('accounting.submitPlan'), send) : h('p.soft', t('accounting.boardSubmits')),
     ),
   );
 }

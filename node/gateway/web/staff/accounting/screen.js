@@ -21,7 +21,7 @@ const readsToday = (access) => readsBooks(access) && access.hasToday;
 const TABS = {
   expenses: { load: loadEntries, view: expensesTab, isOpen: readsToday },
   journal: { load: loadEntries, view: journalTab, isOpen: readsToday },
-  batch: { load: loadBatch, view: batchTab, isOpen: () => holds('treasurer') },
+  batch: { load: loadBatch, view: batchTab, isOpen: (access) => access.preparesAll || holds('treasurer') },
   ledger: { load: loadLedger, view: ledgerTab, isOpen: readsBooks },
   bank: { load: loadBank, view: bankTab, isOpen: (access) => readsToday(access) || holds('custodian') },
   closing: { load: () => loadYear('treasury.close_year'), view: closingTab, isOpen: readsToday },

@@ -131,10 +131,11 @@ function content(data, step) {
     );
   if (step !== 'plan') return planPanel(data, step);
   if (request) return waitingBanner(request, t('accounting.planWaits'));
-  if (!holds('board', 'treasurer')) return h('section.card', h('p.empty', t('accounting.noPlan')));
+  if (!data.access.preparesAll && !holds('board', 'treasurer'))
+    return h('section.card', h('p.empty', t('accounting.noPlan')));
   return [
     year.plan?.refusal && banner('bad', t('accounting.planVoid'), year.plan.refusal),
-    h('div.plan', planForm(year.year, choices), previewPanel()),
+    h('div.plan', planForm(year.year, choices, data.access.preparesAll || holds('board')), previewPanel()),
   ];
 }
 

@@ -9,8 +9,9 @@ import { t } from '../../i18n.js';
 import { me } from '../../me.js';
 import { encodeProgram } from '../../methods/programs.js';
 import { ask } from '../../rpc.js';
+import { describeNeeds, loadNeeds } from '../approvals/needs.js';
 import { banner } from '../parts.js';
-import { loadPeople, personText } from '../people.js';
+import { loadPeople } from '../people.js';
 import { user } from '../user.js';
 import { describeRequest, describeSigned } from './describe.js';
 import { askReason, sayBeside } from './documents.js';
@@ -61,19 +62,13 @@ async function offerSigning(calls, vote, slip) {
   });
 }
 
-function describeNeeds({ missing, eligible, waitDays }) {
-  const who = eligible.map(personText).join(t('staff.comma'));
-  const needs =
-    missing > eligible.length ? t('actions.tooFew', { n: missing }) : t('actions.needs', { n: missing, who });
-  return h('p', missing > 0 && needs, waitDays > 0 && [t('form.space'), t('actions.waits', { n: waitDays })]);
-}
-
 /** @param {string[]} [reason] what was put on file as the reason, once that was asked for */
 async function offerRequest(filing, vote, slip, reason) {
   const { request, program, receipt, directors } = filing;
   const isPending = ({ contract, event }) => contract === 'controls' && event === 'pending';
   const pending = receipt.events.findLast(isPending)?.fields;
   const [told] = await Promise.all([describeRequest(hex(program)), loadPeople(pending?.eligible ?? [])]);
+  const needs = pending && ((await loadNeeds(request[0])) ?? pending);
   const to = pending?.eligible.every((one) => directors.includes(one)) ? 'board' : 'approval';
   const further = await describeFurther(slip);
   const say = (call, { isDone }) => {
@@ -87,7 +82,7 @@ async function offerRequest(filing, vote, slip, reason) {
     told.details(),
     reason?.map((line) => h('p.said', line)),
     passed(),
-    pending && describeNeeds(pending),
+    needs && describeNeeds(needs),
     user.hasDirectory &&
       !reason?.length &&
       button(t('actions.addReason'), () => askReason(told.people, withReason), 'link'),

@@ -16,6 +16,7 @@ import { changesRecord, compareRecord, loadRecordChanges } from '../members/chan
 import { banner, technical } from '../parts.js';
 import { person, personText } from '../people.js';
 import { loadConsequences } from '../products/dismissal.js';
+import { describeAmounts, isAdoption, loadAmounts } from '../products/amounts.js';
 import { mayOpen } from '../screens.js';
 import { loadTillWarnings } from '../till/requests.js';
 import { actionButtons, decisionBanner } from './actions.js';
@@ -44,7 +45,8 @@ export async function loadItem(name) {
     loadTillWarnings(item.number, open),
     loadConsequences(open),
   ]);
-  return { ...detail, name, item: { ...item, recordChanges, warnings }, carries, loan };
+  const amounts = !item.decision && listMainCalls(item).some(isAdoption) && (await loadAmounts());
+  return { ...detail, name, amounts, item: { ...item, recordChanges, warnings }, carries, loan };
 }
 
 function papers({ item, documents }) {
@@ -202,6 +204,7 @@ export function itemCard(open) {
     papers(open),
     content(item),
     stakes(open),
+    open.amounts && describeAmounts(open.amounts),
     loan && aboutLoan(loan),
     !isCount(item) && carried(carries),
     isWaiting && isCount(item) && h('p', t('approvals.count.note')),

@@ -10,17 +10,22 @@ import { ask, call } from '../../rpc.js';
 import { openForm } from '../actions/form.js';
 import { list } from '../list.js';
 import { panel, split } from '../parts.js';
+import { amountsPanel } from './amounts.js';
 import { actionsColumn, argumentColumn, changeLink, newLink } from './catalogue.js';
 
 /** A limit that never binds; see protocol/contracts/acts.py. */
 const ANY = 2n ** 63n - 1n;
 /** The duties that have no limits to set. */
 const FIXED_DUTIES = [1, 2, 3, 10];
+/** Under the five limits, a bylaw sets these duties, and journal entries and waivers count as payments. */
+const BYLAW_DUTIES = [4, 7, 9, 11, 12, 13, 14, 15, 22];
+const MERGED_DUTIES = [6, 8];
 const STEPS = ['one', 'two', 'three', 'board'];
 const RULES = ['payments', 'admission', 'dormancy', 'security'];
 
 export const loadLimits = () =>
   ask({
+    amounts: ['controls_getAmounts', { asset: me.asset }],
     'duties?': ['controls_duties', { asset: me.asset }],
     'ceiling?': ['controls_cashCeiling', { asset: me.asset }],
   });
@@ -56,20 +61,23 @@ function changeLimits(row) {
   );
 }
 
-export function limitsView({ duties, ceiling }) {
+export function limitsView({ amounts, duties, ceiling }) {
+  const { isInForce } = amounts;
+  const hidden = [...FIXED_DUTIES, ...(isInForce ? MERGED_DUTIES : [])];
+  const isAdjustable = ({ duty }) => !isInForce || BYLAW_DUTIES.includes(duty);
   const columns = [
     argumentColumn('controls.set_limits', 'duty'),
     ...STEPS.map((step) => ({ key: step, label: t(`products.${step}`), value: (row) => showLimit(row, step) })),
-    actionsColumn((row) => button(t('products.change'), () => changeLimits(row), 'link')),
+    actionsColumn((row) => (isAdjustable(row) ? button(t('products.change'), () => changeLimits(row), 'link') : '')),
   ];
-  const [title, rows] = [t('products.duties'), (duties ?? []).filter(({ duty }) => !FIXED_DUTIES.includes(duty))];
+  const [title, rows] = [t('products.duties'), (duties ?? []).filter(({ duty }) => !hidden.includes(duty))];
   const changeCeiling = () => openForm('controls.set_cash_ceiling', { asset: me.asset }, { filled: ceiling });
   const rule = (name, action) => h('li', t(`products.rule.${name}`), action);
-  return split(
+  const tables = split(
     panel(
       title,
       null,
-      h('p.soft', t('products.dutiesNote')),
+      h('p.soft', t(isInForce ? 'products.dutiesNote.amounts' : 'products.dutiesNote')),
       list({ id: 'limits', title, columns, rows, empty: t('products.noControls') }),
     ),
     panel(
@@ -77,11 +85,12 @@ export function limitsView({ duties, ceiling }) {
       null,
       h(
         'ul.lines',
-        RULES.map((name) => rule(name, changeLink(name))),
+        RULES.filter((name) => !isInForce || name !== 'payments').map((name) => rule(name, changeLink(name))),
         ceiling && rule('ceiling', button(t('products.change'), changeCeiling, 'link')),
       ),
     ),
   );
+  return isInForce ? [amountsPanel(amounts), tables] : [tables, amountsPanel(amounts)];
 }
 
 export async function loadVotes() {

@@ -15,6 +15,7 @@ const PAGE_ITEMS = 200;
  * @property {boolean} hasToday whether that includes the books as they are now
  * @property {string} first the first day of the period that is shown at first
  * @property {string} last
+ * @property {boolean} [preparesAll] whether the co-op's rules let the user prepare everything in the accounts
  * @property {number} [engagement]
  * @property {any} [terms] of that engagement
  */
@@ -45,9 +46,13 @@ export async function loadAccess() {
       terms: own.terms,
     };
   }
-  const { years } = await ask({ 'years?': ['treasury_years', { asset: me.asset }] });
+  const { years, limits } = await ask({
+    'years?': ['treasury_years', { asset: me.asset }],
+    'limits?': holds('bookkeeper', 'treasurer', 'board', 'manager') && ['controls_getAmounts', { asset: me.asset }],
+  });
   const [last, month] = [isoDay(today()), String(years?.firstMonth ?? 1).padStart(2, '0')];
   const first = `${Number(last.slice(0, 4)) - Number(last.slice(5, 7) < month)}-${month}-01`;
-  const readsAll = holds('treasurer', 'board', 'manager', 'supervisors');
-  return { covers: (...parts) => readsAll || !parts.length, hasToday: true, first, last };
+  const preparesAll = Boolean(limits?.isInForce);
+  const readsAll = holds('bookkeeper', 'treasurer', 'board', 'manager', 'supervisors');
+  return { covers: (...parts) => readsAll || !parts.length, hasToday: true, first, last, preparesAll };
 }

@@ -30,6 +30,7 @@ from protocol.contracts.controls.duties import DUTIES, get_duty
 from protocol.contracts.controls.officers import Officers
 from protocol.contracts.controls.requests import list_needs
 from protocol.contracts.controls.roles import ELECTED, MANAGER, SUPERVISORS
+from protocol.contracts.controls.sites import moves_officers
 from protocol.contracts.controls.treasury_items import TreasuryItem, describe_item
 from protocol.contracts.lending import applications
 from protocol.contracts.lending.product_records import get_product
@@ -158,6 +159,9 @@ def may_read_item(view: View, officers: Officers, item: Item, reader: Address) -
         return is_involved(item, reader)
     if is_stopped(view, reader):
         may_veto = item.source == REQUEST and reader in officers.list_holders(SUPERVISORS)
+        may_veto |= (
+            item.source == REQUEST and officers.is_elected(reader) and moves_officers(view, item.number)
+        )
         return may_veto or reader in (item.maker, *item.approvals)
     return is_involved(item, reader) or is_overseer(officers, reader)
 

@@ -31,6 +31,8 @@ from protocol.contracts.controls.persons import list_accounts
 from protocol.contracts.controls.records import REQUESTS
 from protocol.contracts.controls.requests import could_count, list_needs
 from protocol.contracts.controls.roles import SECOND_OFFICERS, SUPERVISORS
+from protocol.contracts.controls.second_operator import may_confirm_recovery
+from protocol.contracts.controls.sites import moves_officers
 from protocol.contracts.lending.rules import LendingRules
 from protocol.contracts.members.records import BOARD
 from protocol.contracts.multisig import records as multisig
@@ -183,13 +185,16 @@ def _list_recoveries(at: StateAtTime) -> Iterator[Item]:
     for key, row in recovery.RECOVERIES.scan(at.view):
         account = Address(key.removeprefix(recovery.RECOVERIES.prefix))
         if not row.confirmed:
+            directors = list_free(at.view, Officers(at.view).directors, (row.begun_by, account))
             yield Item(
                 RECOVERY,
                 row.job,
                 row.begun_by,
                 encode_call(recovery.confirm.instruction(account)),
                 (),
-                list_free(at.view, Officers(at.view).directors, (row.begun_by, account)),
+                tuple(
+                    [one for one in directors if may_confirm_recovery(at.view, account, row.begun_by, one)]
+                ),
                 1,
                 (Stake(DutyKind.REVIEW, (account,), 0, 1),),
                 expires=row.ready_at,
@@ -264,6 +269,9 @@ def _may_reject(view: View, officers: Officers, item: Item, reader: Address) -> 
         request = REQUESTS.get(view, REQUESTS.key(item.standing.request))
         is_party = any(reader in stake.parties for stake in item.stakes)
         may_veto = reader in officers.list_holders(SUPERVISORS) and not is_party
+        may_veto |= (
+            item.source == REQUEST and officers.is_elected(reader) and moves_officers(view, item.number)
+        )
         return may_veto or reader in (item.maker, *item.objectors, request.maker if request else None)
     if item.source in (PAYMENT, JOURNAL):
         return reader in (item.maker, *officers.list_holders(TREASURER, BOARD))

@@ -10,6 +10,7 @@ from node.cli.member.actor import open_actor
 from node.cli.member.limits import limits
 from node.cli.member.member_session import session, tr
 from node.cli.member.review_lists import describe_exceptions, describe_review
+from node.cli.member.sites import sites_app
 from node.client.describe.officer_names import OfficerNames
 from node.client.lookups import check_list_length
 from node.client.review import compute_digest, fetch_review
@@ -22,6 +23,7 @@ from protocol.money import compute_day, date_from_days
 
 controls_app = App(name="controls", help="Show what each office can do alone, and which controls are waived.")
 controls_app.command(limits)
+controls_app.command(sites_app)
 
 
 @controls_app.default

@@ -64,7 +64,9 @@ def appoint(who: str, role: str, /, *, term: str = "", member: str = "", dry_run
             Exit.USAGE,
         )
     term = term or str(run_query(session.client(), "members_role", role=role)["termSecondsMax"])
-    act_and_show([*_link(who, member), ("members.grant_role", [_find(who), role, term])], dry_run=dry_run)
+    act_and_show(
+        [*_link(who, member), ("members.grant_role", [find_officer(who), role, term])], dry_run=dry_run
+    )
 
 
 @officers_app.command(name="appoint-cashier")
@@ -91,7 +93,7 @@ def appoint_cashier(
         dry_run: Show what would happen, without signing or sending anything.
     """
     act_and_show(
-        [*_link(who, member), ("assets.set_cashier", [_find(who), currency, till, daily, alone])],
+        [*_link(who, member), ("assets.set_cashier", [find_officer(who), currency, till, daily, alone])],
         dry_run=dry_run,
     )
 
@@ -105,12 +107,12 @@ def link(who: str, member: str, /, *, dry_run: bool = False) -> None:
         member: Their member number; 0 removes it.
         dry_run: Show what would happen, without signing or sending anything.
     """
-    act_and_show([("controls.link_membership", [_find(who), member])], dry_run=dry_run)
+    act_and_show([("controls.link_membership", [find_officer(who), member])], dry_run=dry_run)
 
 
 def _link(who: str, member: str) -> list[tuple[str, list[str]]]:
     """Return the call that comes first in an appointment, so that the roles of both accounts are checked."""
-    return [("controls.link_membership", [_find(who), member])] if member else []
+    return [("controls.link_membership", [find_officer(who), member])] if member else []
 
 
 @officers_app.command
@@ -126,18 +128,18 @@ def dismiss(
         currency: Currency symbol of the till. Default: the co-op's currency.
         dry_run: Show what would happen, without signing or sending anything.
     """
-    actor, address = open_actor(), session.home.format_address(session.home.find_address(_find(who)))
+    actor, address = open_actor(), session.home.format_address(session.home.find_address(find_officer(who)))
     if not role:
-        dismiss_person(actor, address, _find(cash_to), dry_run=dry_run)
+        dismiss_person(actor, address, find_officer(cash_to), dry_run=dry_run)
         return
     if cash_to:
         why = _("--cash-to applies only when all roles end.")
         raise Failure(NOTHING_SIGNED, why, _("leave out the role"), "cli.usage", Exit.USAGE)
     warn_of_role(actor, address, role)
     if role == CASHIER:
-        act_and_show([("assets.set_cashier", [_find(who), currency, "0", "0", "0"])], dry_run=dry_run)
+        act_and_show([("assets.set_cashier", [find_officer(who), currency, "0", "0", "0"])], dry_run=dry_run)
     else:
-        act_and_show([("members.revoke_role", [_find(who), role])], dry_run=dry_run)
+        act_and_show([("members.revoke_role", [find_officer(who), role])], dry_run=dry_run)
 
 
 @officers_app.command
@@ -149,7 +151,7 @@ def stop(who: str, /, *, permanently: bool = False, dry_run: bool = False) -> No
         permanently: Without an end; this takes a resolution, and is not possible for elected officers.
         dry_run: Show what would happen, without signing or sending anything.
     """
-    act_and_show([("controls.stop", [_find(who), "yes" if permanently else "no"])], dry_run=dry_run)
+    act_and_show([("controls.stop", [find_officer(who), "yes" if permanently else "no"])], dry_run=dry_run)
 
 
 @officers_app.command
@@ -160,7 +162,7 @@ def lift(who: str, /, *, dry_run: bool = False) -> None:
         who: Contact, address or member number.
         dry_run: Show what would happen, without signing or sending anything.
     """
-    act_and_show([("controls.lift", [_find(who)])], dry_run=dry_run)
+    act_and_show([("controls.lift", [find_officer(who)])], dry_run=dry_run)
 
 
 def report_death(member: str, /, *, certificate: str = NOTHING, dry_run: bool = False) -> None:
@@ -174,7 +176,7 @@ def report_death(member: str, /, *, certificate: str = NOTHING, dry_run: bool = 
     act_and_show([("members.report_death", [member, certificate])], dry_run=dry_run)
 
 
-def _find(who: str) -> str:
+def find_officer(who: str) -> str:
     """Return a contact or an address as it is, and the address of a member number."""
     if not who.isdecimal():
         return who

@@ -13,6 +13,7 @@ from protocol.contracts.controls.key_watch import watch_keys
 from protocol.contracts.controls.officers import Officers
 from protocol.contracts.controls.roles import BOOKKEEPER, MANAGER, PREPARERS, SECOND_OFFICERS
 from protocol.contracts.controls.safeguards import AFTER, BEFORE
+from protocol.contracts.controls.second_operator import mark_act
 from protocol.contracts.controls.stops import check_on_duty
 from protocol.contracts.controls.table import TABLE
 from protocol.contracts.controls.treasury_calls import REPLACED
@@ -114,7 +115,7 @@ def _gate(contract: Contract, method: Method) -> Method:
                 check_on_duty(ctx.view, maker)
                 if name in COMPLETIONS and ControlsRules.of(ctx).checked_deposits:
                     act = COMPLETIONS[name](ctx, act, *arguments)
-                refusal = judge(ctx, maker, act)
+                refusal = judge(ctx, maker, mark_act(ctx.view, name, act))
                 if (
                     act.instead is not None
                     and refusal is not None

@@ -3,6 +3,7 @@ import { t } from '../../i18n.js';
 import { head, tabs } from '../parts.js';
 import { chargesView, loadCharges, loadProducts, productsView } from './catalogue.js';
 import { limitsView, loadLimits, loadVotes, votesView } from './rules.js';
+import { loadSites, sitesView } from './sites.js';
 import { loadOfficers, loadTills, officersView, tillsView } from './staff.js';
 import { loadTerms, termsView } from './terms.js';
 
@@ -13,6 +14,7 @@ const TABS = {
   limits: [loadLimits, limitsView],
   officers: [loadOfficers, officersView],
   tills: [loadTills, tillsView],
+  sites: [loadSites, sitesView],
   votes: [loadVotes, votesView],
 };
 

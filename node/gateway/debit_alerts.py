@@ -30,7 +30,7 @@ def list_debits(store: Store, at: StateAtTime, owner: Address, above: int, since
     first_day = max(at.today - ALERT_DAYS, compute_day(since, at.utc_offset_seconds))
     for key, __ in ACCOUNT.scan(at.view, owner, Chart.FREE_BALANCE):
         account = key.removeprefix(ACCOUNT.prefix)
-        for __, postings in groupby(books.walk_from_day(account, first_day), place_of):
+        for _place, postings in groupby(books.walk_from_day(account, first_day), place_of):
             debits = [
                 one for one in postings if not one.is_credit and class_of(one.contra) not in _OWN_SAVINGS
             ]

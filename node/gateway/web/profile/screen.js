@@ -49,7 +49,8 @@ function details({ state, member, details: own, contacts, pending }) {
   );
 }
 
-function changeRow({ time, authorName, ...change }) {
+function changeRow(change) {
+  const { time, authorName } = change;
   return row({
     sign: icon('paper'),
     title: sayChange(change),

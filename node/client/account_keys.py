@@ -22,6 +22,7 @@ KEY_USE_HINT: Final = _("If this key replaces another one: coop key use ACCOUNT"
 _SET_KEYS: Final = {
     "auth.rotate": ("address", "public_key"),
     "auth.set_policy": ("address", "policy"),
+    "controls.change_keys": ("officer", "policy"),
     "recovery.start": ("account", "policy"),
     "recovery.attest": ("account", "policy"),
 }

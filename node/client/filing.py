@@ -45,6 +45,8 @@ def prepare_filing(
         Refused: the given refusal, if filing would not help; or the reason why the request would fail.
     """
     as_board = refusal.slug == _NO_ROLE and is_founder(account)
+    if refusal.slug == _NO_ROLE and _has_unconfirmed_keys(account):
+        account.prepare(make_request(account, calls, as_founding_board=False))  # Its refusal says what to do.
     if refusal.code not in HELD_BACK and not as_board:
         raise refusal
     call = make_request(account, calls, as_founding_board=as_board)
@@ -57,6 +59,12 @@ def prepare_filing(
     return Filing(
         call, as_board, prepared, find_pending(decode_receipt(from_hex(prepared.simulation["raw"])))
     )
+
+
+def _has_unconfirmed_keys(account: Account) -> bool:
+    officer = account.context.profile.format_address(account.address)
+    keys = try_asking(account.context.rpc, "controls_keys", officer=officer).get("value")
+    return keys is not None and not keys["isConfirmed"]
 
 
 def is_founder(account: Account) -> bool:

@@ -3,7 +3,12 @@
 from typing import Any
 
 from node.client.rpc import RpcClient
+from node.common.failure import Exit, Failure
+from node.common.i18n.message import _
+from node.common.i18n.shared_messages import NOTHING_SIGNED
+from protocol.addresses import parse_address
 from protocol.contracts.controls_rules import ControlsRules
+from protocol.types import Address
 
 
 def fetch_officer_keys(rpc: RpcClient, account: str) -> dict[str, Any] | None:
@@ -13,3 +18,16 @@ def fetch_officer_keys(rpc: RpcClient, account: str) -> dict[str, Any] | None:
         return None
     keys: dict[str, Any] | None = rpc.call("controls_keys", officer=account)["value"]
     return keys
+
+
+def find_officer(rpc: RpcClient, member: int) -> Address:
+    """Return the account with which the officer of a member number works.
+
+    Raises:
+        Failure: no officer has that number.
+    """
+    address = rpc.call("staff_findOfficer", member=member)["address"]
+    if address is None:
+        why = _("no officer has the member number {member}.", member=member)
+        raise Failure(NOTHING_SIGNED, why, _("give the account's address instead"), "cli.usage", Exit.USAGE)
+    return parse_address(address)[1]

@@ -38,6 +38,7 @@ _FETCHED_LATER: Final = (
     "methods/",
     "modules/",
     "notifications/",
+    "officer/",
     "oversight/",
     "payouts/",
     "profile/",

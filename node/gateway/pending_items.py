@@ -1,5 +1,6 @@
 """In-memory lists of work that waits for officers and has no index in the state."""
 
+from collections import deque
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from itertools import islice
@@ -72,6 +73,7 @@ class PendingItems:
 
     offers: dict[Address, Offer] = field(default_factory=dict)
     for_witnesses: dict[Address, SignedTransaction] = field(default_factory=dict)
+    offered_keys: dict[Address, deque[bytes]] = field(default_factory=dict)
     applicants: Undecided = field(default_factory=Undecided)
     loans: Undecided = field(default_factory=Undecided)
     loans_by_member: LoansByMember = field(default_factory=LoansByMember)

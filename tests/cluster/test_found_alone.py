@@ -102,6 +102,8 @@ def sit(founder: Typist) -> list[str]:
     founder.answer("Word number 3: ", "wrong")
     assert "That word does not match" in founder.answer("Word number 3: ", words[2])
     founder.answer("Word number 9: ", words[8])
+    shown = founder.answer("written it down.", "")
+    founder.answer("spare code: ", re.search(r"(?:\w{4}-){5}\w{4}", shown)[0])
     return words
 
 

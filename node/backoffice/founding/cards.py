@@ -46,6 +46,7 @@ class Card:
         consensus_key: of an operator.
         host: on which the others reach an operator's node.
         port: of it.
+        spare: the key of a person's spare code.
     """
 
     name: str
@@ -55,6 +56,7 @@ class Card:
     consensus_key: PublicKey | None = None
     host: str = ""
     port: int = 0
+    spare: PublicKey | None = None
 
     @property
     def file_name(self) -> str:
@@ -74,7 +76,8 @@ class Card:
     def compute_digest(self) -> Hash32:
         """Compute what is signed."""
         content = (FORM, self.name, self.purpose, self.keys, self.host, self.port, self.made)
-        return crypto.digest(Domain.FOUNDING_CARD, codec.encode(content))
+        spare = () if self.spare is None else (self.spare,)
+        return crypto.digest(Domain.FOUNDING_CARD, codec.encode((*content, *spare)))
 
 
 def is_name(text: str) -> bool:
@@ -93,6 +96,7 @@ def format_card(card: Card, secrets: Sequence[SecretKey]) -> str:
     lines = [f"form = {FORM}", f'name = "{card.name}"', f'purpose = "{card.purpose}"']
     if card.consensus_key is None:
         lines.append(f'key = "{card.key.hex()}"')
+        lines += [] if card.spare is None else [f'spare = "{card.spare.hex()}"']
     else:
         lines += [f'node_key = "{card.key.hex()}"', f'consensus_key = "{card.consensus_key.hex()}"']
         lines += [f'host = "{card.host}"', f"port = {card.port}"]
@@ -118,6 +122,7 @@ def read_card(file: TomlFile) -> Card:
         fields.key("consensus_key") if is_operator else None,
         fields.text("host", _HOST) if is_operator else "",
         fields.port("port") if is_operator else 0,
+        fields.key("spare") if "spare" in file.table and not is_operator else None,
     )
     signatures = fields.signatures()
     fields.end()

@@ -221,7 +221,7 @@ def _collect_cards(cards: Sequence[tuple[str, Card]], faults: list[Fault]) -> di
                 )
             )
         found.setdefault((card.purpose, card.name), card)
-        for key in card.keys:
+        for key in filter(None, (*card.keys, card.spare)):
             other = owners.setdefault(key, card)
             if other is not card and other.name != card.name:
                 faults.append(

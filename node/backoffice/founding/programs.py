@@ -23,7 +23,7 @@ from protocol.contracts.acts import ANY, DutyKind
 from protocol.contracts.assets.records import AssetKind
 from protocol.contracts.directory.records import DIRECTORY, RETENTION_DAYS
 from protocol.contracts.members.records import BOARD as BOARD_OFFICE
-from protocol.contracts.policies import address_of_key, compute_address
+from protocol.contracts.policies import LeafTag, address_of_key, compute_address
 from protocol.contracts.registry.records import COUNCIL
 from protocol.params import PROGRAM_STORED_INSTRUCTIONS_MAX
 from protocol.types import Address, Hash32
@@ -101,6 +101,7 @@ def make_programs(plan: Plan, people: People, bylaws: Hash32 | None, faults: lis
         *reader.read_lists(),
         *_split("offices", plan.file.locate(sections.OFFICES), _make_offices(plan, people)),
         _make_board(plan, people, bylaws),
+        *_add_spare_keys(plan, people),
         *_make_votes(plan),
         *_split("parameters", plan.file.locate("parameters"), _make_settings(plan)),
         *_split("controls", plan.file.locate(sections.CONTROLS.name), _make_controls(plan, people)),
@@ -205,6 +206,20 @@ def _make_board(plan: Plan, people: People, bylaws: Hash32 | None) -> Program:
     if bylaws is not None:
         calls.append(call("docs.register", board, bylaws, "bylaws", keep_until=0, actor=0))
     return Program("board", plan.file.locate("board"), ((), tuple(calls), (board,)))
+
+
+def _add_spare_keys(plan: Plan, people: People) -> list[Program]:
+    """Let each person's spare codes sign for their account. A single founder's own account has them all."""
+    names = {*plan.board.members, *[name for held in plan.offices.values() for name in held]}
+    board, programs = compute_address(people.board_policy(plan)), []
+    for name in sorted(names):
+        cards = [card for purpose in (OFFICER, BOARD) if (card := people.cards.get((purpose, name)))]
+        spares = dict.fromkeys([card.spare for card in cards if card.spare])
+        if spares and (account := people.address_of(name)) != board:
+            policy = (1, tuple([(LeafTag.KEY, key, 1) for key in (cards[0].key, *spares)]))
+            calls = (call("auth.open", account), call("auth.set_policy", account, policy, actor=0))
+            programs.append(Program(f"spare key {name}", plan.file.locate("board"), ((), calls, (account,))))
+    return programs
 
 
 def _make_votes(plan: Plan) -> list[Program]:

@@ -33,6 +33,7 @@ from node.common.toml_file import TomlFile
 from node.wallet.derivation import BOARD_KEY_INDEX, compute_member_key
 from node.wallet.phrase import Phrase
 from protocol.crypto import SecretKey
+from protocol.types import PublicKey
 
 OFFICES: Final = ("cashier", "custodian", "registrar", "desk", "treasurer", "credit", "loan_officer")
 """What the founder does alone until others do it."""
@@ -64,6 +65,7 @@ def prepare(
     *,
     trial: bool,
     terms: Mapping[str, Any] | None = None,
+    spare: PublicKey | None = None,
 ) -> FoundingSetup:
     """Make the founding document; nothing is written.
 
@@ -71,6 +73,7 @@ def prepare(
         who: the founder's name, as on a card.
         trial: a chain of development.
         terms: tables of founding.toml in the place of the usual ones.
+        spare: the key of the founder's spare code.
 
     Raises:
         FoundingRefused: what was answered cannot be.
@@ -83,7 +86,7 @@ def prepare(
     brought = (
         (Card(who, OPERATOR, node.public_key, made, *place), (node, consensus)),
         (Card(who, BOARD, board.public_key, made), (board,)),
-        (Card(who, OFFICER, own.public_key, made), (own,)),
+        (Card(who, OFFICER, own.public_key, made, spare=spare), (own,)),
     )
     text = format_founding({**_say(answers, who, now, trial=trial), **(terms or {})})
     faults: list[Any] = []

@@ -9,6 +9,7 @@ from node.backoffice.jobs.failed_proposals import list_failed_proposals
 from node.backoffice.jobs.stalled import NAMED_MAX, list_stalled, say_rest
 from node.backoffice.reminders.account import Owner
 from node.backoffice.reminders.cash import list_pending_cash
+from node.backoffice.reminders.officer_keys import list_unconfirmed_keys
 from node.backoffice.reminders.reminder import OPERATORS, Reminder, SharedReminder, StateAtTime
 from node.backoffice.reminders.requests import NEEDS_RETRY, list_recoveries, list_requests
 from node.backoffice.reminders.votes import list_votes
@@ -304,6 +305,7 @@ _SOURCES: Final = (
     list_votes,
     list_requests,
     list_recoveries,
+    list_unconfirmed_keys,
     list_pending_cash,
     _list_spending,
     _list_transfers,

@@ -75,7 +75,7 @@ def _tell_officers(at: StateAtTime, number: int, row: Request, needs: list[Need]
         text = _(
             "Request {n} concerns {who}: {duty}; you can veto it",
             n=number,
-            who=_name_account(at, about.parties[0]),
+            who=name_account(at, about.parties[0]),
             duty=_say_duty(about),
         )
     facts: dict[str, int | str] = {"request": number, "item": str(number)}
@@ -111,7 +111,7 @@ def list_recoveries(at: StateAtTime) -> Iterator[SharedReminder]:
         text = _(
             "Another key takes over the account of {who}, for which you sign, on {time}. If you did not "
             "agree",
-            who=_name_account(at, account),
+            who=name_account(at, account),
             time=at.format_time(row.ready_at),
         )
         command = f"coop recover stop {at.format_address(account)}"
@@ -120,6 +120,7 @@ def list_recoveries(at: StateAtTime) -> Iterator[SharedReminder]:
         yield SharedReminder(matter, at.list_signers(policy) - {account})
 
 
-def _name_account(at: StateAtTime, account: Address) -> str:
+def name_account(at: StateAtTime, account: Address) -> str:
+    """Name an account by its member number, or else by its address."""
     member = find_by_account(at.view, account)
     return at.format_address(account) if member is None else _("member {n}", "an officer", n=member)

@@ -1,5 +1,6 @@
 """`coop found`: the part of the board and the officers in founding a co-operative, on their own devices."""
 
+import sys
 from datetime import UTC, datetime
 from pathlib import Path
 from typing import Annotated, Literal
@@ -9,6 +10,7 @@ from cyclopts import App, Parameter
 
 from node.cli.found_output import accept, check, show_checked
 from node.cli.member.member_session import session
+from node.cli.spare_code import make_spare_key
 from node.common.errors import disk_errors
 from node.common.failure import Exit, Failure
 from node.common.files import write_whole
@@ -29,6 +31,8 @@ def card(
     out: Path = Path(),
 ) -> None:
     """Write your signed key card (name and public key), to send to the person who collects the key cards.
+
+    Before a founding, it also has you write down a spare code, unless a script runs it.
 
     Args:
         purpose: board, or officer (cashier, registrar and so on).
@@ -52,7 +56,9 @@ def card(
         )
     secret = session.load_key(key)
     made = datetime.now(UTC).date().isoformat()
-    written = Card(name or key, purpose, secret.public_key, made)
+    can_ask = sys.stdin.isatty() and not session.terminal.yes
+    spare = make_spare_key(session.terminal) if can_ask and not session.home.is_connected() else None
+    written = Card(name or key, purpose, secret.public_key, made, spare=spare)
     file = out / written.file_name
     with disk_errors("found.disk", _("write {file}", file=file)):
         write_whole(file, format_card(written, (secret,)).encode())

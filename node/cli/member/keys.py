@@ -8,24 +8,27 @@ from typing import TYPE_CHECKING, Any
 from cyclopts import App
 
 from node.cli.card_file import is_card_file, load_card
-from node.cli.member.actions import act, show_receipt
 from node.cli.member.actor import open_actor
-from node.cli.member.devices import list_leaves
+from node.cli.member.devices import list_leaves, make_officers_change, send_key_change
 from node.cli.member.member_session import session, tr
+from node.cli.spare_code import make_spare_key
 from node.client.account_keys import is_unused, not_signer, query_is_signer
 from node.client.failover import look_at
 from node.client.json_values import to_hex
+from node.client.officer_keys import find_officer
 from node.client.profile import is_address
-from node.client.rpc import WRONG_KEY, RpcClient
+from node.client.rpc import RpcClient
 from node.common.errors import OperationError
-from node.common.failure import Exit, Failure, slug_of
+from node.common.failure import Exit, Failure
 from node.common.i18n.columns import pad
 from node.common.i18n.message import Message, _
-from node.common.i18n.shared_messages import NOTHING_SIGNED
+from node.common.i18n.shared_messages import NO_KEY_SAVED, NOTHING_SIGNED
 from node.common.parsing import find_name, normalise, parse_name
 from node.wallet.activation import compute_check_number
 from node.wallet.derivation import BOARD_KEY_INDEX
+from node.wallet.officer_codes import derive_spare_key
 from protocol.addresses import format_address
+from protocol.codec import Value
 from protocol.contracts import auth
 from protocol.contracts.policies import LeafTag, address_of_key
 from protocol.types import Address
@@ -58,14 +61,18 @@ def key_new(name: str, /, *, chinese: bool = False, plain: bool = False) -> None
 
 
 @key_app.command(name="recover")
-def key_recover(name: str, /, *, board: bool = False, plain: bool = False) -> None:
+def key_recover(name: str, /, *, board: bool = False, spare: bool = False, plain: bool = False) -> None:
     """Restore a key from its recovery phrase, which is read from standard input.
 
     Args:
         name: Name to save it under.
         board: Restore the board's key, which is also derived from the phrase of a co-op's sole founder.
+        spare: Read a spare code instead of a recovery phrase.
         plain: Store the key unencrypted: anyone who can read the file can sign. For tests only.
     """
+    if spare:
+        _recover_spare(name, plain=plain)
+        return
     words = _read_typed_phrase()
     passphrase = None if plain else session.terminal.new_passphrase()
     entry = session.home.keyring.recover(name, words, passphrase, BOARD_KEY_INDEX if board else 0)
@@ -73,6 +80,16 @@ def key_recover(name: str, /, *, board: bool = False, plain: bool = False) -> No
         session.home.save_sole_board(entry.public_key)
     address = _address_text(entry.name)
     session.terminal.show({"name": name, "address": address}, f"{name}   {address}")
+
+
+def _recover_spare(name: str, *, plain: bool) -> None:
+    secret = derive_spare_key(session.terminal.read_secret(_("spare code")))
+    if secret is None:
+        why, do = _("this spare code has a typing error."), _("check each character against your paper")
+        raise Failure(NO_KEY_SAVED, why, do, "cli.bad_key", Exit.USAGE)
+    session.home.keyring.save(name, secret, None if plain else session.terminal.new_passphrase())
+    said = tr("Now give your member number or address: coop --as {name} key use NUMBER", name=name)
+    session.terminal.show({"name": name}, said)
 
 
 def _read_typed_phrase() -> "Phrase":
@@ -124,10 +141,12 @@ def key_use(account: str, /) -> None:
     """Use this key from now on for an account that was assigned to it by a recovery or a key rotation.
 
     Args:
-        account: Contact or address.
+        account: Contact or address, or an officer's member number.
     """
     home = session.home
-    name, address = home.pick_key(session.acts_as), home.find_address(account)
+    name = home.pick_key(session.acts_as)
+    is_number = account.isdecimal() and account not in home.contacts()
+    address = find_officer(session.client(), int(account)) if is_number else home.find_address(account)
     is_own = address == address_of_key(home.keyring.entry(name).public_key)
     if not is_own and not query_is_signer(session.client(), session.home, session.open_signer(name), address):
         raise not_signer(session.home, name, address)
@@ -148,12 +167,13 @@ def use_account(name: str, address: Address, *, dry_run: bool = False) -> None:
 
 
 @key_app.command(name="rotate")
-def key_rotate(new: str, /, *, alone: bool = False, dry_run: bool = False) -> None:
+def key_rotate(new: str, /, *, alone: bool = False, spare: bool = False, dry_run: bool = False) -> None:
     """Replace this key with another; the account and its address do not change.
 
     Args:
         new: Name of a key created here with coop key new, or the public key of one held elsewhere.
         alone: Also revoke every phone, browser and activation letter; use this after a theft.
+        spare: Also create a new spare code, as you should after using one.
         dry_run: Show what would happen, without signing or sending anything.
     """
     home, key = session.home, session.home.find_public_key(new)
@@ -176,16 +196,20 @@ def key_rotate(new: str, /, *, alone: bool = False, dry_run: bool = False) -> No
         check=compute_check_number(key),
         old=actor.name,
     )
-    call = auth.rotate.instruction(actor.address, key)
-    if others:
-        call = auth.set_policy.instruction(actor.address, (1, ((LeafTag.KEY, key, 1), *others)))
-        said += tr(" Your other devices and your activation letter remain valid.")
-    try:
-        show_receipt(act(actor, (call,), said=said, dry_run=dry_run), actor.words)
-    except Failure as failure:
-        if slug_of(failure) != WRONG_KEY or not failure.is_applied_unknown:
-            raise
-        session.terminal.show({"ok": True, "proven": False}, tr("Only the new key can read it."))
+    new_keys = [key, make_spare_key(session.terminal)] if spare else [key]
+    policy = (1, (*[(LeafTag.KEY, one, 1) for one in new_keys], *others))
+    call: Value = auth.rotate.instruction(actor.address, key)
+    if change := make_officers_change(actor, policy):
+        call, note = change
+        said += note
+        if name:
+            said += tr("\nOnce it is approved, run: coop key default {name}", name=name)
+    elif others or spare:
+        call = auth.set_policy.instruction(actor.address, policy)
+        said += tr(" Your other devices and your activation letter remain valid.") if others else ""
+    if change and not dry_run:
+        home.prefer_key(actor.name)  # It goes on signing while the request waits.
+    send_key_change(actor, call, said, dry_run)
     if dry_run:
         return
     if name:

@@ -20,6 +20,7 @@ from node.cli.operator.init import generate_node_keys, make_node_folder
 from node.cli.operator.target_node import own_secrets
 from node.cli.prompts import Unclear, prompt_for
 from node.cli.session import session, tr
+from node.cli.spare_code import CLEAR_SCREEN, draw_spare, hand_over_spare
 from node.common.config import CONFIG_FILE, Config
 from node.common.errors import OperationError
 from node.common.failure import Exit, Failure
@@ -39,7 +40,6 @@ PLACES_ASKED: Final = (3, 9)
 """Words of the phrase that the founder must have written down."""
 WORD_LISTS: Final = {"zh": Language.CHINESE}
 """The languages other than English in which a recovery phrase can be written."""
-CLEAR_SCREEN: Final = "\x1b[2J\x1b[3J\x1b[H"
 
 
 class Keys(NamedTuple):
@@ -76,18 +76,22 @@ def found(config: Config, said: Said, keys: Keys, *, trial: bool, again: bool, r
         answers = replace(answers, chain=name_rehearsal(said.chain or answers.chain))
     passphrase = None if keys.plain else _read_passphrase(keys.passphrase_file)
     phrase = new_phrase(WORD_LISTS.get(terminal.language, Language.ENGLISH))
+    code, spare = ("", None) if terminal.yes or rehearsal else draw_spare()
     is_made = (config.home / CONFIG_FILE).exists() and not again
     node_keys = own_secrets(config) if is_made else generate_node_keys()
     try:
-        sitting = prepare(answers, who, config, node_keys, phrase, trial=trial or rehearsal, terms=terms)
+        sitting = prepare(
+            answers, who, config, node_keys, phrase, trial=trial or rehearsal, terms=terms, spare=spare
+        )
     except FoundingRefused as refused:
         raise failure_of_founding(refused) from None
     summary = "\n  ".join(describe_founding(sitting.founding, terminal.language))
     terminal.note(f"\n{summary}\n")
     if not terminal.yes:
         terminal.confirm(_("Found the co-op with these settings?"))
-        if not rehearsal:
-            _show_phrase(phrase)
+    if spare is not None:
+        _show_phrase(phrase)
+        hand_over_spare(terminal, code, spare)
     if again:
         _put_aside(config.home)
     if not is_made:

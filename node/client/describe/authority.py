@@ -1,7 +1,8 @@
-"""Calls that change the validators or the founding directors, with names in place of keys."""
+"""Calls that change the validators, the founding directors or an officer's keys, in plain words."""
 
 from typing import Any
 
+from node.client.arguments import read_plain
 from node.client.describe.formatter import ValueFormatter
 from node.client.describe.officer_names import OfficerNames
 from node.client.describe.validators import explain_change
@@ -15,18 +16,30 @@ from node.client.founders import (
 from node.client.lookups import try_asking
 from node.common.i18n.message import Message, _, join_messages, verbatim
 from node.common.i18n.shared_messages import TWO_SENTENCES
+from node.wallet.officer_codes import compute_policy_code
 from protocol.contracts.policies import address_of_key
 from protocol.types import PublicKey
 
 
 def describe_authority(name: str, values: dict[str, Any], words: ValueFormatter) -> str | None:
-    """Write a call that changes who validates or who signs for the founders; None for any other call."""
+    """Write a call that changes who validates or who signs in an office; None for any other call."""
     match name, values:
         case (("registry.propose" | "registry.return_to_raft"), _):
             answer, hrp = try_asking(words.client, "chain_getMigration"), words.home.chain().hrp
             sentences = explain_change(values, answer, hrp, words.utc_offset_seconds)
         case "auth.set_policy", {"address": str(address), "policy": list(policy)}:
             sentences = _describe_founders(address, read_signers(policy), words)
+        case (
+            ("controls.change_keys" | "controls.confirm_keys"),
+            {"officer": str(address), "policy": list(policy)},
+        ):
+            confirmation = _(
+                "Confirm the keys of {who} with the verification code {check}. Approve only if that person "
+                "has told you the same code.",
+                who=OfficerNames(words).name(words.home.find_address(address)),
+                check=compute_policy_code(read_plain(policy)),
+            )
+            sentences = [confirmation]
         case _:
             return None
     if not sentences:

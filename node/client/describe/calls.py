@@ -60,7 +60,13 @@ _FULL_STOP: Final = _(".", "end of a sentence")
 _WITH_WEIGHT: Final = _("{signer} with weight {n}", "in a policy")
 _ON_BEHALF: Final = _("On behalf of {who}: {action}")
 _NOTHING: Final = (None, "", "0x", "0x" + "00" * 32)
-_OF_AUTHORITY: Final = ("registry.propose", "registry.return_to_raft", "auth.set_policy")
+_OF_AUTHORITY: Final = (
+    "registry.propose",
+    "registry.return_to_raft",
+    "auth.set_policy",
+    "controls.change_keys",
+    "controls.confirm_keys",
+)
 _SUMS: Final = {
     ("members", "feePaid"): ("amount", _("The entry fee is {sum}.")),
     ("charges", "charged"): (

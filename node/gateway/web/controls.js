@@ -58,6 +58,23 @@ export async function attempt(task) {
   redraw();
 }
 
+/**
+ * Ask something in the middle of an `attempt`. The view's own task ends by returning `resume(answer)`, which hands
+ * the page back to the first one. If the sheet is closed instead, the first task goes no further.
+ */
+export function interrupt(title, view) {
+  const before = sheet;
+  return new Promise((resolve) => {
+    const resume = (answer) => {
+      sheet = before;
+      resolve(answer);
+      return new Promise(() => {});
+    };
+    isBusy = false;
+    openSheet(title, () => view(resume));
+  });
+}
+
 /** The second half of a double click does nothing: a slip may have come under the finger. */
 export const button = (text, task, kind = 'main', props = {}) =>
   h(`button.${kind}`, { type: 'button', onclick: ({ detail }) => void (detail < 2 && attempt(task)), ...props }, text);

@@ -2,13 +2,13 @@
 // finger, face or code each time; a device key cannot be taken out, and asks for nothing.
 import { parseAddress } from './address.js';
 import { base64url, bytes32, equal, hex, join, number, random, unhex, utf8 } from './codec.js';
-import { me } from './me.js';
+import { keep, me } from './me.js';
 import { Refused } from './rpc.js';
 import { sha256 } from './sha256.js';
 
 const ORDER = 0xffffffff00000000ffffffffffffffffbce6faada7179e84f3b9cac2fc632551n;
-const CURVE = { name: 'ECDSA', namedCurve: 'P-256' };
-const ECDSA = { name: 'ECDSA', hash: 'SHA-256' };
+export const CURVE = { name: 'ECDSA', namedCurve: 'P-256' };
+export const ECDSA = { name: 'ECDSA', hash: 'SHA-256' };
 export const DEVICE = 1;
 export const PASSKEY = 2;
 
@@ -32,8 +32,19 @@ export const vault = (verb, ...values) =>
     };
   });
 
+/** The officers' keys on this computer. @returns {{address: string, key: string, [more: string]: any}[]} */
+export const listKeys = () => me.signers;
+
+export const isEncrypted = (key) => listKeys().some((one) => one.key === key && one.isEncrypted);
+
+export function rememberKey(record) {
+  keep({}); // another tab may have added one
+  const signers = listKeys().map((one) => (one.key === record.key ? { ...one, ...record } : one));
+  keep({ signers: signers.some(({ key }) => key === record.key) ? signers : [...signers, record] });
+}
+
 // A key as the chain names it: scheme and parity of y in one byte, then x.
-function nameKey(scheme, exported) {
+export function nameKey(scheme, exported) {
   const point = new Uint8Array(exported).subarray(-64);
   return hex(join([(scheme << 4) | 2 | (point[63] & 1)], point.subarray(0, 32)));
 }
@@ -70,6 +81,7 @@ export async function makeKey(scheme, address, name) {
     const pair = await crypto.subtle.generateKey(CURVE, false, ['sign']);
     const key = nameKey(DEVICE, await crypto.subtle.exportKey('raw', pair.publicKey));
     await vault('put', pair.privateKey, key);
+    await sign(random(32), { key });
     return { address, key };
   }
   const { rawId, response } = await authenticator('create', {
@@ -110,11 +122,26 @@ export async function touch(challenge, passkey) {
   };
 }
 
-/** Sign the SHA-256 of `content`; returns the signature field of a transaction. */
-export async function sign(content, { key, passkey } = me) {
+/** The part of the page that changes an officer's keys. */
+export const loadOfficersPart = () => import('./officer/own_keys.js');
+
+async function unlock(signer, encrypted) {
+  const part = await import('./officer/secrets.js');
+  if (!part) throw new Refused('away');
+  return part.unlock(signer, encrypted);
+}
+
+/**
+ * Sign the SHA-256 of `content`; returns the signature field of a transaction.
+ * It asks for an officer's passphrase or spare code if the key needs one.
+ */
+export async function sign(content, signer = me) {
+  const { key, passkey } = signer;
   if (schemeOf(key) === PASSKEY) return (await touch(sha256(content), passkey)).signature;
-  const secret = await vault('get', key);
-  if (!secret) throw new Refused('storage');
+  if (schemeOf(key) !== DEVICE) return (await unlock(signer)).sign(sha256(content));
+  const stored = await vault('get', key);
+  if (!stored) throw new Refused('storage');
+  const secret = stored instanceof CryptoKey ? stored : await unlock(signer, stored);
   const raw = new Uint8Array(await crypto.subtle.sign(ECDSA, secret, content));
   return lower(number(raw.subarray(0, 32)), number(raw.subarray(32)));
 }

@@ -1,7 +1,7 @@
 // The session: connect to the node, sign in, sign out.
 import { formatAddress, parseAddress } from './address.js';
 import { base64url, encode, hex, random, unhex } from './codec.js';
-import { sign, touch, vault } from './keys.js';
+import { listKeys, sign, touch, vault } from './keys.js';
 import { forget, keep, me, visit } from './me.js';
 import { noteQuorum } from './quorum.js';
 import { Refused, ask, call } from './rpc.js';
@@ -53,11 +53,12 @@ export async function signIn() {
   Object.assign(visit, { proof, hasDesk: work.roles.length > 0 || !!work.till });
 }
 
-/** Forget everything on this device. */
+/** Forget everything on this device, except the keys of other officers who share it. */
 export async function leave() {
-  await vault('clear');
+  const signers = listKeys().filter(({ address }) => address !== me.address);
+  for (const name of await vault('getAllKeys')) if (!signers.some(({ key }) => key === name)) await vault('delete', name);
   visit.proof = null;
-  forget();
+  forget(signers.length > 0 && { coop: me.coop, signers });
   history.replaceState(null, '', '/');
   location.reload();
 }

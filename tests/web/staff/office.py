@@ -31,8 +31,16 @@ class Laptop(Device):
         self.send("Page.addScriptToEvaluateOnNewDocument", source=CATCH_PRINTS)
         self.resize(*LAPTOP)
 
-    def sign_in(self):
-        self.click("Sign in")
+    def choose_browser_key(self, passphrase):
+        self.click("Browser key")
+        self.fill("New passphrase", passphrase)
+        self.fill("Repeat the passphrase", passphrase)
+
+    def sign_in(self, passphrase=None, button="Sign in"):
+        self.click(button)
+        if passphrase:
+            self.fill("Passphrase", passphrase)
+            self.click("Unlock")
         assert self.run("!!document.querySelector('nav.menu')"), self.text()
 
     def reload(self):

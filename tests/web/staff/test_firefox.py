@@ -7,6 +7,8 @@ import pytest
 from tests.web.firefox import Firefox, FirefoxLaptop
 from tests.web.staff.counter_steps import ACTIVE, post
 
+PASSPHRASE = "wind over water"
+
 pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
 
@@ -33,9 +35,10 @@ def test_a_member_pays_and_a_teller_finds_a_member_and_takes_a_deposit(office, b
     assert coop.free(tumaini) == before + 1
 
     teller = FirefoxLaptop(browser).open(f"{office.page}staff#link/{office.address('teller')}")
-    teller.click("Browser key", "Create the key")
+    teller.choose_browser_key(PASSPHRASE)
+    teller.click("Create the key")
     office.add_key("teller", teller)
-    teller.sign_in()
+    teller.sign_in(PASSPHRASE)
     teller.see("Gatoni Tolobe")
     teller.find_member("wambiro tum", 6)
     teller.wait(f"{ACTIVE} === 'field-cash'")

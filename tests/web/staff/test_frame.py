@@ -79,7 +79,7 @@ def test_staff_link_a_laptop_sign_in_and_are_locked_out_when_idle_or_revoked(off
     inspect(laptop, "sign-in")
     laptop.click("Link this computer")
     assert "Browser key" not in laptop.text()
-    laptop.fill("Your account address or payment link", office.address("loan_officer"))
+    laptop.fill("Your member number or account address", office.address("loan_officer"))
     laptop.click("Create the key")
     inspect(laptop, "link")
     office.add_key("loan_officer", laptop)

@@ -19,7 +19,10 @@ from node.gateway.permissions.office_reads import check_key, log_reading
 from node.gateway.permissions.offices import list_offices
 from node.gateway.schemas import Form
 from node.gateway.service import Call
+from protocol.contracts.controls.key_queries import list_officer_keys
+from protocol.contracts.controls.roles import ELECTED
 from protocol.contracts.members.records import find_by_account
+from protocol.contracts.restrictions import is_stopped
 
 EXPORT_COLUMNS_MAX: Final = 40
 
@@ -33,12 +36,18 @@ class SessionParams(Params):
 
 
 class StaffSession(Form):
-    """An account and its offices, with `board` for a founder and `engaged` for a running engagement."""
+    """An account and its offices, with `board` for a founder and `engaged` for a running engagement.
+
+    `hasSpare` is nil if its keys need no confirmation. `unconfirmed` lists the officers with unconfirmed
+    keys: the account itself, or for a director or supervisor on duty all of them.
+    """
 
     address: str
     member: int | None
     offices: list[str]
     has_directory: bool
+    has_spare: bool | None
+    unconfirmed: list[str]
 
 
 class ExportColumn(Params):
@@ -69,7 +78,20 @@ async def get_session(call: Call, params: SessionParams) -> StaffSession:
     account = parse_network_address(params.address, call.facts.hrp)
     with call.view() as view:
         offices = list_offices(call, view, account)
-        return StaffSession(call.name(account), find_by_account(view, account), offices, has_directory(call))
+        keys = list_officer_keys(view)
+        oversees = not set(ELECTED).isdisjoint(offices) and not is_stopped(view, account)
+        return StaffSession(
+            call.name(account),
+            find_by_account(view, account),
+            offices,
+            has_directory(call),
+            next((one.has_spare for one in keys if one.officer == account), None),
+            [
+                call.name(one.officer)
+                for one in keys
+                if not one.is_confirmed and (oversees or one.officer == account)
+            ],
+        )
 
 
 async def export_list(call: Call, params: ListExportParams) -> Workbook:

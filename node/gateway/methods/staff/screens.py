@@ -12,6 +12,7 @@ from node.gateway.methods.staff import (
     dashboard,
     frame,
     governance,
+    linking,
     loan_file,
     loans,
     members,
@@ -28,6 +29,7 @@ from node.gateway.methods.staff import (
 
 STAFF_METHODS: Final[tuple[Method[Any], ...]] = (
     *frame.METHODS,
+    *linking.METHODS,
     *people.METHODS,
     *members.METHODS,
     *till.METHODS,

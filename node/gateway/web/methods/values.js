@@ -3,6 +3,7 @@ import { METHODS, readText, sayOffice } from '../calls.js';
 import { DAY, addTexts, date, dateOfDay, formatNumber, hasText, t, who } from '../i18n.js';
 import { me } from '../me.js';
 import { currency, price } from '../money.js';
+import { policyCode } from '../officer/policy.js';
 import * as TABLES from './locales/*.js';
 
 addTexts(TABLES);
@@ -122,9 +123,12 @@ function showText(book, field, value) {
   return book.module && field.name !== 'unit' ? t('quoted', { text: value }) : value;
 }
 
+const hasReference = (value) => (Array.isArray(value) ? value.some(hasReference) : Boolean(value?.reference));
+
 export function show(book, field, value, scope) {
   if (value === null || value.length === 0) return t('form.none');
   if (value.reference) return t('earlierResult');
+  if (field.kind === 'policy' && scope.officer) return hasReference(value) ? t('earlierResult') : policyCode(value);
   switch (field.form) {
     case 'money': {
       const asset = assetOf(book, field, scope);

@@ -1,6 +1,6 @@
 // What surrounds every screen: the menu, the member search, the state of the connection, the user and the lock.
 import { askAgain } from '../act.js';
-import { button, currentTask, openSheet } from '../controls.js';
+import { button, closeSheet, currentTask, openSheet } from '../controls.js';
 import { go, h } from '../dom.js';
 import { languages, leaveButton, preference } from '../entrance.js';
 import { skipButton } from '../frame.js';
@@ -9,6 +9,7 @@ import { me, visit } from '../me.js';
 import { quorumBanner } from '../quorum.js';
 import { weave } from '../weave.js';
 import { icon } from './icons.js';
+import { keyWarnings } from './keys/screen.js';
 import { lock } from './lock.js';
 import { banner, keyHint } from './parts.js';
 import { findPerson, personName, searchField } from './people.js';
@@ -44,6 +45,7 @@ function preferences() {
     languages(),
     preference('looks', options('staff.looks', 'auto', 'light', 'dark')),
     preference('receiptPaper', options('staff.paper', 'roll', 'a5'), receiptPaper()),
+    h('a.more', { href: '#keys', onclick: closeSheet }, t('staff.menu.keys')),
     h('a.more', { href: '/' }, t('staff.membersPage')),
     leaveButton(),
   ];
@@ -86,7 +88,7 @@ function menu(entries, open) {
   );
 }
 
-function notices() {
+function notices(open) {
   const isUnsettled = visit.proof && me.unsettled && !currentTask().sheet;
   const update = button(t('takePage'), lock, 'link');
   return h(
@@ -94,6 +96,7 @@ function notices() {
     { role: 'status' },
     visit.isAway && banner('bad', t('staff.away'), t('staff.away.note')),
     quorumBanner(),
+    open !== 'keys' && keyWarnings(),
     me.coop && me.coop.staffPage !== DIGEST && banner('warn', t('staff.newVersion'), update),
     isUnsettled && banner('warn', t('staff.unsettled'), t('unknownNote'), ' ', button(t('askAgain'), askAgain, 'link')),
   );
@@ -118,5 +121,5 @@ export const frame = (entries, open, content) =>
       h('div.status', connection(), entries && [account(), h('button.quiet', { onclick: lock }, t('staff.lock'))]),
     ),
     entries && menu(entries, open),
-    h('main', { tabindex: -1, 'data-screen': open }, notices(), content),
+    h('main', { tabindex: -1, 'data-screen': open }, notices(open), content),
   );

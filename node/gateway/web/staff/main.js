@@ -34,13 +34,15 @@ let isLoading = false;
 let isOutdated = false;
 let timer;
 
-const listMenu = () => Object.keys(SCREENS).filter((name) => name in MODULES && mayOpen(name));
+const isUnconfirmed = () => user.unconfirmed.includes(user.address);
+const listMenu = () => Object.keys(SCREENS).filter((name) => name in MODULES && mayOpen(name) && !isUnconfirmed());
 const isSignedIn = () => Boolean(visit.proof && user.address);
 
 // A route that the menu lacks is still tried, so that links work; the gateway decides what may be read.
 function findRoute() {
   const route = location.hash.slice(1);
   if (!isSignedIn()) return route.startsWith('link') ? route : 'sign-in';
+  if (isUnconfirmed()) return 'keys';
   if (!listMenu().length) return 'no-office';
   return Object.hasOwn(MODULES, route.split('/')[0]) ? route : listMenu()[0];
 }

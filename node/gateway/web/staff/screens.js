@@ -33,6 +33,7 @@ export const SCREENS = {
   governance: { icon: 'governance', offices: ['board'] },
   products: { icon: 'sliders', offices: ['board'] },
   system: { icon: 'pulse', offices: ['board', 'manager'] },
+  keys: { icon: 'lock', offices: [] }, // everybody opens it from their own name
   actions: { icon: 'menu', except: ['manager', 'auditor', 'engaged'] },
 };
 

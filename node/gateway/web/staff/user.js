@@ -4,9 +4,10 @@ import { hasText, t } from '../i18n.js';
 /**
  * `offices` are those of permissions/offices.py: the roles on the chain, with `cashier`, `custodian`, `board` also
  * for a founder, `credit` for any loan committee, and `engaged` for an auditor with a running engagement.
- * @type {{address: string | null, member: number | null, offices: string[], hasDirectory: boolean}}
+ * @type {{address: string | null, member: number | null, offices: string[], hasDirectory: boolean,
+ *   hasSpare: boolean | null, unconfirmed: string[]}}
  */
-export const user = { address: null, member: null, offices: [], hasDirectory: false };
+export const user = { address: null, member: null, offices: [], hasDirectory: false, hasSpare: null, unconfirmed: [] };
 
 /**
  * Whether the user holds at least one of some offices.

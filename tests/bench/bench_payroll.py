@@ -53,7 +53,8 @@ class PayrollCoop(LargeCoop):
         )
         employer = call("bank.add_employer", "Schools", ASSET, 28)
         account = AccountTerms("main", AccountKind.BANK, ASSET, None, (), day_of("2039-12-31"))
-        programs = [((), (*roles, employer, call("bank.link_account", *to_value(account))))]
+        limits = call("treasury.set_tiers", ASSET, 0, 10**8, 0)  # Two officers can then approve the month.
+        programs = [((), (*roles, limits, employer, call("bank.link_account", *to_value(account))))]
         for number in self.members:
             one, staff = address_of(number), write_entry({1: f"T-{number}"}).encode()
             drafts = (

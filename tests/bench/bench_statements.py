@@ -19,7 +19,7 @@ from node.common.journal.model import format_amount
 from node.common.journal.postings import format_day
 from node.devtools.localnet.cluster import LocalNet
 from node.devtools.localnet.demo_bank import CLERK
-from node.devtools.localnet.demo_coop import CURRENCY, NAMES, TREASURERS
+from node.devtools.localnet.demo_coop import CURRENCY, NAMES, SUPERVISOR, TREASURERS
 from node.devtools.localnet.demo_genesis import demo_address, demo_key
 from node.devtools.localnet.processes import cpu_seconds
 from protocol.contracts.assets.payments import transfer
@@ -60,6 +60,9 @@ def measure(net, entries):
         data = write_statement(entries, clerk.call("bank_listAccounts")[0]["startDay"])
         before = [cpu_seconds(one) for one in (node.daemon, node.gateway)]
         filing, approving = sign_twice(clerk, treasurer, data)
+        if pending := clerk.call("bank_listAccounts")[0]["pending"]:  # It exceeds the review limit.
+            third = client.account(demo_key(SUPERVISOR))
+            third.prepare(make_request_approval(fetch_item(third, str(pending["request"])))).submit()
         began, payments = time.perf_counter(), []
         while (account := clerk.call("bank_listAccounts")[0])["posting"]:
             paid = time.perf_counter()

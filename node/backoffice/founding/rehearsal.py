@@ -46,7 +46,7 @@ def read_earlier(folder: Path) -> Earlier | None:
     if faults:
         raise FoundingRefused(faults)
     added = read_toml_file(folder / ADDED_FILE).table if (folder / ADDED_FILE).exists() else {}
-    terms = {name: file.table[name] for name in _KEPT if name in file.table}
+    terms: dict[str, Any] = {name: file.table[name] for name in _KEPT if name in file.table}
     terms |= {name: file.table.get(name, []) + added.get(name, []) for name in LISTS}
     terms["loans"] = [{**loan, "approvals": 1} for loan in terms["loans"]]  # One person rehearses.
     money, ahead = plan.coop.currency, plan.begins.utcoffset()

@@ -107,7 +107,9 @@ def _is_taken_over(actor: Actor, calls: tuple[Instruction, ...]) -> bool:
 def put_to_vote(actor: Actor, calls: tuple[Instruction, ...], title: str, *, dry_run: bool) -> None:
     """Propose calls to the members, as the first type of proposal that can decide all of them."""
     words = actor.words
-    kind = int(find_vote_for(words, _list_methods(actor, calls)))
+    named = filter(None, [name_call(call, words.contracts) for call in calls])
+    needed = {one.method.voted_like or (one.contract.id, one.method.id): one.name for one in named}
+    kind = int(find_vote_for(words, needed))
     program = pin_program(tuple([acted_by(NO_ACTOR, call) for call in calls]), words.contracts)
     title = title.encode()[:TITLE_BYTES].decode(errors="ignore")
     call = voting.propose.instruction(actor.address, kind, title, NO_DOCUMENT, program)

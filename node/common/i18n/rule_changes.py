@@ -18,6 +18,7 @@ UPGRADE: Final = next((registry.CONTRACT.id, m.id) for m in registry.CONTRACT.me
 SUBJECTS: Final = {
     "auth": _("Signing"),
     "registry": _("Modules"),
+    "recovery": _("Lost keys and letters"),
     "voting": _("Votes"),
     "shares": _("Shares"),
     "savings": _("Savings"),

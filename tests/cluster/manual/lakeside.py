@@ -86,11 +86,10 @@ def hold_elections(stage: Stage, nodes: int) -> None:
             )
             for who in candidates:
                 type_coop(stage, who, f"vote stand {number}")
-        type_coop(stage, "wema", "officers appoint salma recorder")
-        type_coop(stage, "omari", "approvals approve 1")
         type_coop(stage, "cy", "treasury journal cy 4090 5000")
-        for who in OFFICES["treasurer"]:
-            type_coop(stage, who, "treasury journal approve 1")
+        calls = "members.grant_role salma recorder 0; treasury.approve_booking 1"
+        type_coop(stage, "wema", f"approvals request '{calls}'")  # The pages begin with request 2.
+        type_coop(stage, "omari", "approvals approve 1")
     stage.go_to((PAGES_BEGIN + timedelta(days=8)).timestamp())
     with shifted_clock(datetime.fromtimestamp(stage.now)):
         for number, (_, candidates) in elections.items():

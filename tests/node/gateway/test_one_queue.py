@@ -141,9 +141,11 @@ def test_what_two_treasurers_could_not_pass_is_completed_after_the_adoption(tmp_
         assert "Review limit: 500,000.00" in town.ok(MEMBER, "controls limits")
         said = town.ok("d0", "--yes network upgrade controls --vote")
         assert "the manager can suspend staff" in said and "the payment limit 50,000.00" in said
-        newest = max(one["proposal"] for one in town.sign_in(MEMBER).call("gov_list", state="draft")["items"])
+        newest = max(one["proposal"] for one in town.sign_in(MEMBER).call("gov_list", state="open")["items"])
         assert "the payment limit 50,000.00" in town.ok(MEMBER, f"vote show {newest}")
-        town.ok("d0", f"--yes vote withdraw {newest}")
+        (changes,) = town.sign_in(MEMBER).call("gov_get", proposal=newest)["changes"]
+        assert "the payment limit 50,000.00 KES" in changes[-1]["en"]
+        coop.do(person("d0"), c("voting.withdraw", person("d0"), newest))
         coop.adopt_newest()
         assert [one["item"] for one in ask(town, MANAGER, "staff_listApprovals")["items"]] == [
             str(request),

@@ -91,7 +91,7 @@ def test_who_may_call_a_method():
 
     assert callers("lending.create_product") == (["board"], True, "")
     assert callers("members.expel") == ([], True, "")
-    assert callers("treasury.request") == (["board", "treasurer"], False, "")
+    assert callers("treasury.request") == (["board", "bookkeeper", "manager", "treasurer"], False, "")
     assert callers("assets.transfer") == ([], False, "from")
 
 

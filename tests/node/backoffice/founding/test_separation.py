@@ -73,7 +73,7 @@ def test_only_a_single_founder_may_have_two_keys(tmp_path):
 
 def test_the_summary_names_every_officer(tmp_path):
     summary = summarise(make_folder(tmp_path / "f"))
-    assert [line for line in summary if "appointed" in line] == [
+    assert [line for line in summary if "appointed as" in line] == [
         "lulu is not yet appointed as: credit. That needs a member, so it must be decided after the "
         "founding.",
         "omari is appointed as: custodian.",

@@ -11,7 +11,7 @@ from node.common.failure import Exit
 from node.common.i18n.duties import DUTY_NAMES
 from node.gateway.methods import approvals
 from protocol.contracts import controls
-from protocol.contracts.controls.duties import DUTIES
+from protocol.contracts.controls.duties import DUTIES, IMPREST_DUTIES
 from tests.node.cli.member.founded_shell import Town
 from tests.protocol.founded import DAY, DOC, c
 from tests.protocol.ledger_world import person
@@ -41,7 +41,8 @@ def test_a_director_files_an_appointment_and_a_majority_approves_it(town: Town) 
     town.ok("d3", f"-y approvals approve {number}")
     town.coop.wait(10 * DAY)
     assert town.coop.offices(person("m4")) == ("loan_officer",) and not list_names(town, "d1")
-    number = town.file("d0", "officers dismiss 10 loan_officer")
+    assert town.run("d0", "-y officers dismiss 10 loan_officer").code == Exit.MORE_SIGNATURES
+    (number,) = list_names(town, "d1")
     town.ok("d1", f"-y approvals approve {number}")
     assert f"Request {number} has run." in town.ok("d2", f"-y approvals approve {number}")
     assert not town.coop.offices(person("m4"))
@@ -103,11 +104,10 @@ def test_the_list_holds_payments_journal_entries_and_programs(town: Town) -> Non
     assert not list_names(town, "m6") and not list_names(town, "till")
     shown = town.ok("m2", "approvals show payment-2")
     assert "Sum so far: " in shown and "the same voucher was paid" in shown
-    number = town.file("m2", "approvals approve payment-2")  # The sum now takes two officers.
     before = town.coop.free(person("m4"))
-    town.ok("m3", f"-y approvals approve {number}")
+    town.ok("m3", "-y approvals approve payment-2")
     assert town.coop.free(person("m4")) == before + 2
-    assert "cannot be withdrawn" in town.run("m2", "-y approvals withdraw journal-1").text
+    assert "has not approved this request" in town.run("m2", "-y approvals withdraw journal-1").text
     town.ok("m2", "-y approvals reject journal-1")
     town.ok("d1", "-y approvals approve program-1")
     town.ok("d1", "-y approvals withdraw program-1")
@@ -170,9 +170,8 @@ def test_a_letter_is_kept_when_its_call_is_only_filed(town: Town) -> None:
     assert "Ann" in Path("letter.html").read_text()
 
 
-def test_an_admission_lists_all_since_the_last_countersignature(
-    town: Town, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_an_admission_lists_all_since_the_last_review(town: Town, monkeypatch: pytest.MonkeyPatch) -> None:
+    town.coop.review()
     verified = []
     for n in range(12):
         member = town.coop.do(town.coop.registrar, c("members.apply", 1, person(f"new{n}"), bytes(32), None))
@@ -206,8 +205,8 @@ def test_a_refusal_is_a_sentence(town: Town, who: str, line: str, said: str) -> 
 def test_every_rule_and_duty_of_controls_has_its_sentence() -> None:
     source = "".join(file.read_text() for file in Path(controls.__file__).parent.glob("*.py"))
     rules = set(re.findall(r'(?<!^    )"controls\.(\w+)"(?!:)', source, re.MULTILINE))
-    assert rules <= RULES.keys()
-    assert {duty.name for duty in DUTIES.values()} == DUTY_NAMES.keys()
+    assert rules - {"reject"} <= RULES.keys() | DUTY_NAMES.keys()  # That one names a method.
+    assert {duty.name for duty in (DUTIES | IMPREST_DUTIES).values()} == DUTY_NAMES.keys()
 
 
 def test_the_queue_reads_chinese(town: Town) -> None:

@@ -36,9 +36,8 @@ def test_the_worked_example_of_a_mistyped_deposit_and_a_short_till(town: Town) -
     assert "Difference -20.00" in " ".join(shown.split()) and "The teller owes 20.00 for shortages." in shown
     assert town.json("till", "cash day")["opening"] == "1048000"
     entry = town.json("m1", f"-y treasury journal 5020 1610:{till} 20")["results"][0]
-    write_off = town.file("m2", f"treasury journal approve {entry}")
     for director in ("d0", "d1", "d2"):
-        town.ok(director, f"-y approvals approve {write_off}")
+        town.ok(director, f"-y approvals approve journal-{entry}")
     assert town.json("till", "cash day")["owed"] == "0"
 
 

@@ -115,8 +115,8 @@ function readTerms(values, year, choices) {
 /** What is in the form; a preview counts only while that stays the same. */
 const typed = () => JSON.stringify({ ...draft, preview: null });
 
-/** @param {number} year @param {any} choices @param {boolean} maySubmit */
-export function planForm(year, choices, maySubmit) {
+/** @param {number} year @param {any} choices */
+export function planForm(year, choices) {
   draft.lines ??= [0];
   draft['name-0'] ??= t('accounting.dividend');
   function add() {
@@ -168,7 +168,8 @@ const breach = ({ meaning, limitBp, nowBp, thenBp }) => {
   return banner('warn', t('accounting.breach', { meaning, limit }), t('accounting.breach.note', { now, then }));
 };
 
-export function previewPanel() {
+/** @param {boolean} maySubmit */
+export function previewPanel(maySubmit) {
   const { outcome, refusal, terms, of } = draft.preview ?? {};
   const title = t('accounting.preview');
   if (of !== typed()) return panel(title, null, h('p.empty', t('accounting.noPreview')));

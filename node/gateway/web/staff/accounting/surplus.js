@@ -135,7 +135,7 @@ function content(data, step) {
     return h('section.card', h('p.empty', t('accounting.noPlan')));
   return [
     year.plan?.refusal && banner('bad', t('accounting.planVoid'), year.plan.refusal),
-    h('div.plan', planForm(year.year, choices, data.access.preparesAll || holds('board')), previewPanel()),
+    h('div.plan', planForm(year.year, choices), previewPanel(data.access.preparesAll || holds('board'))),
   ];
 }
 

@@ -3,12 +3,12 @@ import { button } from '../../controls.js';
 import { h } from '../../dom.js';
 import { t } from '../../i18n.js';
 import { me } from '../../me.js';
+import { findMethod } from '../../methods/book.js';
 import { price } from '../../money.js';
 import { call } from '../../rpc.js';
 import { openForm } from '../actions/form.js';
 import { panel } from '../parts.js';
 
-const NAMES = ['petty', 'counter', 'payment', 'till', 'review'];
 const CONTROLS = 52;
 
 export const loadAmounts = () => call('controls_getAmounts', { asset: me.asset });
@@ -18,16 +18,17 @@ export const isAdoption = ({ name, values }) =>
   name === 'registry.upgrade' && Number(values.contract) === CONTROLS && values.version > 1;
 
 export function describeAmounts(amounts) {
-  const line = (name) =>
+  const fields = findMethod('controls.set_amounts').fields.filter(({ name }) => name !== 'asset');
+  const line = ({ name, label }) =>
     h(
       'li',
-      h('span', t(`label.controls.set_amounts.${name}`), h('small.soft', ' · ', t(`products.amounts.${name}`))),
+      h('span', label, h('small.soft', ' · ', t(`products.amounts.${name}`))),
       h('b', price(amounts[name])),
     );
   return [
     h('p.soft', t(amounts.isInForce ? 'products.amounts.note' : 'products.amounts.adoption')),
     !amounts.isInForce && h('p.soft', t('products.amounts.manager')),
-    h('ul.lines', NAMES.map(line)),
+    h('ul.lines', fields.map(line)),
   ];
 }
 

@@ -26,15 +26,15 @@ export const SCREENS = {
   till: { icon: 'till', offices: ['cashier', 'custodian', 'treasurer'] },
   loans: { icon: 'loan', offices: [...LENDING, 'engaged', ...READ_ALL] },
   approvals: { icon: 'approval', except: ['engaged'] },
-  accounting: { icon: 'book', offices: ['treasurer', 'custodian', 'engaged', ...READ_ALL] },
+  accounting: { icon: 'book', offices: ['bookkeeper', 'treasurer', 'custodian', 'engaged', ...READ_ALL] },
   bank: { icon: 'transfer', offices: ['bookkeeper', 'treasurer', ...READ_ALL] },
-  reports: { icon: 'report', offices: ['treasurer', 'engaged', ...READ_ALL] },
+  reports: { icon: 'report', offices: ['bookkeeper', 'treasurer', 'engaged', ...READ_ALL] },
   audit: { icon: 'audit', offices: ['supervisors', 'auditor', 'engaged'] },
   governance: { icon: 'governance', offices: ['board'] },
   products: { icon: 'sliders', offices: ['board'] },
   system: { icon: 'pulse', offices: ['board', 'manager'] },
   keys: { icon: 'lock', offices: [] }, // everybody opens it from their own name
-  actions: { icon: 'menu', except: ['manager', 'auditor', 'engaged'] },
+  actions: { icon: 'menu', except: ['auditor', 'engaged'] },
 };
 
 /**

@@ -15,7 +15,8 @@ from protocol.contracts.controls.errors import ControlsError
 from protocol.contracts.controls.officers import Officers
 from protocol.contracts.controls.records import Need, Request
 from protocol.contracts.controls.requests import list_needs
-from protocol.contracts.controls.roles import SUPERVISORS
+from protocol.contracts.controls.roles import ELECTED, SUPERVISORS
+from protocol.contracts.controls.sites import moves_officers
 from protocol.contracts.members.records import find_by_account
 from protocol.types import Address
 
@@ -26,7 +27,14 @@ def list_requests(at: StateAtTime) -> Iterator[SharedReminder]:
     """List each open request for its subjects, the supervisors, its approvers and its maker."""
     for number, row in list_own_requests(at):
         needs = list_needs(at.view, number)
-        yield from _warn_subjects(number, row, needs)
+        if moves_officers(at.view, number):
+            text = _(
+                "Request {n} declares an operator lost and moves its officers; you can veto it", n=number
+            )
+            elected = frozenset(Officers(at.view).list_holders(*ELECTED))
+            yield SharedReminder(_make("request", number, row, text, is_urgent=True), elected)
+        else:
+            yield from _warn_subjects(number, row, needs)
         yield from _tell_officers(at, number, row, needs)
 
 

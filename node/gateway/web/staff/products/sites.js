@@ -27,7 +27,7 @@ const saySite = (site) => (site === INSTALLED ? t('sites.installed') : site || t
 
 /** Open the form of a method whose site is chosen from a list. */
 function chooseSite(name, fixed, sites) {
-  const options = sites.map((site) => [site, saySite(site), saySite(site)]);
+  const options = sites.map(({ site, operator }) => [site, site, operator ? `${operator} · ${site}` : saySite(site)]);
   const asChoice = (field) => (field.name === 'site' ? { ...field, form: 'choice', options, mayBeNone: false } : field);
   return openForm(name, fixed, { fields: (method) => method.fields.map(asChoice) });
 }
@@ -35,7 +35,7 @@ function chooseSite(name, fixed, sites) {
 function siteActions({ site, operator }, { rule, officers }) {
   const action = (text, task) => button(t(text), task, 'link');
   const rest = officers.filter((one) => !one.site).map(({ officer }) => [ASSIGN, { officer, site }]);
-  const others = [...rule.sites.filter((one) => one.operator !== operator).map((one) => one.site), INSTALLED];
+  const others = [...rule.sites.filter((one) => one.operator !== operator), { site: INSTALLED }];
   return [
     rest.length > 0 && action('sites.assignRest', () => review(rest)),
     rule.isInForce && action('sites.lost', () => chooseSite('controls.move_officers', { operator }, others)),
@@ -60,7 +60,7 @@ function sitesPanel(data) {
 }
 
 function officersPanel({ rule, officers }) {
-  const sites = [...rule.sites.map((one) => one.site), INSTALLED, ''];
+  const sites = [...rule.sites, { site: INSTALLED }, { site: '' }];
   const cell = (row) => [saySite(row.site), ' ', row.hasFormerKeys && badge(t('sites.formerKeys'), 'warn')];
   /** @type {import('../list.js').Column[]} */
   const columns = [

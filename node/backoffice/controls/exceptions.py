@@ -166,9 +166,19 @@ def _list_posted(events: Sequence[Event]) -> list[int]:
     return [one.booking for one in BookingTurned.find_all(events) if one.state == PaymentState.PAID]
 
 
-def sort_by_substance(events: Sequence[Event]) -> list[Event]:
-    """Put the events of the queue and the scheduler last, since the others say what was done."""
-    return sorted(events, key=lambda event: event.contract in (requests.request.contract, sched.ID))
+def list_effects(events: Sequence[Event]) -> list[Event]:
+    """Leave out the events of the gate, the queue and the scheduler, since the others say what was done."""
+    records = (
+        controls.Countersigned,
+        controls.Requested,
+        controls.Approved,
+        controls.Pending,
+        controls.Executed,
+    )
+    of_approvals = [(record.TYPE.contract, record.TYPE.id) for record in records]
+    return [
+        one for one in events if one.contract != sched.ID and (one.contract, one.event) not in of_approvals
+    ]
 
 
 def list_former_officers(view: View, events: Sequence[Event]) -> Iterator[Address]:

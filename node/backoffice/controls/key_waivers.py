@@ -5,6 +5,7 @@ from typing import Final, NamedTuple
 
 from node.common.i18n.message import Message, _
 from protocol.contracts.controls.key_queries import list_officer_keys
+from protocol.contracts.controls.sites import needs_two_operators
 from protocol.types import Address
 from protocol.vm.view import View
 
@@ -44,7 +45,7 @@ _BROWSER_KEYS: Final = KeyWaiver(
 _ONE_OPERATOR: Final = KeyWaiver(
     "one_operator",
     _("One operator serves all officers, and can act as all of them."),
-    _("Let the officers use two independent operators, and adopt the two-operator rule."),
+    _("Let the officers use two independent operators, and adopt the rule: coop controls sites"),
 )
 
 
@@ -60,4 +61,5 @@ def list_key_waivers(view: View, *, allows_browser_keys: bool) -> Iterator[KeyWa
             yield waiver._replace(officers=tuple(row.officer for row in concerned))
     if allows_browser_keys:
         yield _BROWSER_KEYS
-    yield _ONE_OPERATOR
+    if not needs_two_operators(view):
+        yield _ONE_OPERATOR

@@ -8,6 +8,7 @@ from collections.abc import Collection, Iterable, Iterator
 from typing import Annotated, Final
 
 from msgspec import Meta, Struct
+from msgspec.structs import replace
 
 from node.backoffice.controls.officer_methods import find_sole_lenders, list_officers_methods
 from node.backoffice.controls.risks import (
@@ -25,11 +26,15 @@ from node.backoffice.controls.risks import (
 from node.wallet.activation import DESK
 from protocol.builtins import LATEST
 from protocol.contracts.acts import ANY, Step
+from protocol.contracts.bank.connector_records import CONNECTORS
+from protocol.contracts.bank.records import get_linked
 from protocol.contracts.bank.rules import BankRules
-from protocol.contracts.controls.amounts import get_amounts, multiply
+from protocol.contracts.controls.amounts import get_amounts, list_tills, multiply
 from protocol.contracts.controls.duties import MERGED, Duty, get_duties, get_duty, get_limits
 from protocol.contracts.controls.officers import Officers
 from protocol.contracts.controls.records import AMOUNTS, Amounts
+from protocol.contracts.controls.roles import CUSTODIAN
+from protocol.contracts.controls.sites import needs_two_operators
 from protocol.contracts.controls.table import COMMITTEE
 from protocol.contracts.controls_rules import ControlsRules
 from protocol.contracts.members.records import BOARD, RULES
@@ -116,7 +121,7 @@ class Exposure:
             is_defined = group not in _ONLY_WHERE_DEFINED or _ONLY_WHERE_DEFINED[group] in defined_roles
             if is_defined and (stakes or group == "other"):
                 rows.append(Loss(group, stakes))
-        return (*rows, Loss("operator", _EVERYTHING), Loss("board", _EVERYTHING))
+        return (*rows, Loss("operator", self._list_operators_stakes()), Loss("board", _EVERYTHING))
 
     def list_stakes(self, *team: Person) -> tuple[Stake, ...]:
         """List what one officer or two can take. Risks that share a sum are counted once."""
@@ -136,6 +141,25 @@ class Exposure:
             earlier = merged.get(stake.kind, Stake(stake.kind))
             merged[stake.kind] = Stake(stake.kind, min(earlier.limit + stake.limit, ANY), stake.period_days)
         return (*merged.values(), *self._list_unknown(team))
+
+    def _list_operators_stakes(self) -> tuple[Stake, ...]:
+        """Under the two-operator rule, it has what all officers can do alone or together at the counter."""
+        view = self._view
+        if not needs_two_operators(view):
+            return _EVERYTHING
+        connectors = [get_linked(view, CONNECTORS.parts(key)[0]) for key, _ in CONNECTORS.scan(view)]
+        counts = {
+            "till": len(list_tills(view, self._asset)),
+            "bank_credits": sum(linked.terms.asset == self._asset for linked in connectors),
+            "codes": 0,
+        }
+        roles = {CONNECTOR, CUSTODIAN, *[role for held in self._officers.roles.values() for role in held]}
+        alone = [
+            replace(stake, limit=multiply(stake.limit, count))
+            for stake in self.list_stakes(tuple(roles))
+            if (count := counts.get(stake.kind, 1))
+        ]
+        return (*alone, Stake("undone_deposits"), Stake("page"))
 
     def _is_the_board(self, team: tuple[Person, ...]) -> bool:
         seats, officers = sum(BOARD in person for person in team), self._officers
@@ -170,7 +194,7 @@ class Exposure:
                 yield Stake(risk.kind, multiply(get_amounts(self._view, self._asset).till, len(makers)))
             elif duty is None:
                 yield Stake(risk.kind, 0 if risk.duty is None else ANY)
-            elif limit := self._get_limit(duty, has_second or CONNECTOR in team[maker]):
+            elif limit := self._get_limit(duty, has_second or callers == {CONNECTOR}):
                 yield Stake(risk.kind, limit, duty.period_days)
 
     def _get_limit(self, duty: Duty, has_second: bool) -> int:

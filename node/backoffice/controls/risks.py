@@ -200,7 +200,7 @@ GROUPS: Final[dict[GroupKind, list[tuple[Person, ...]]]] = {
     "other": _teams(
         _each(BOOKKEEPER, SUPERVISORS, AUDITOR, VALUER, RECORDER, "compliance", "directory", "scheduler")
     ),
-    "books": _teams(_each(*PREPARERS), _each(*SECOND_OFFICERS)),
+    "books": [*_teams(_each(*PREPARERS), _each(*SECOND_OFFICERS)), ((BOOKKEEPER,), (BOARD,))],
     "teller_custodian": _teams([TELLER], _each(CUSTODIAN)),
     "committee": _teams(_each(COMMITTEE), _each(COMMITTEE)),
     "teller_witness": _teams([TELLER], [TELLER, *_each(SUPERVISORS, *SECOND_OFFICERS, BOARD)]),

@@ -26,6 +26,7 @@ from protocol import codec
 from protocol.addresses import format_tx_id
 from protocol.chain.receipt import Event
 from protocol.contracts.acts import DutyKind
+from protocol.contracts.controls.events import Countersigned
 from protocol.contracts.controls.imprest import get_last_review
 from protocol.contracts.controls_rules import ControlsRules
 from protocol.contracts.members.records import find_by_account
@@ -225,7 +226,7 @@ def _name_duty(call: Call, duty: int) -> str:
 def _list_items(call: Call, entry: Entry) -> list[ExceptionItem]:
     """List an item for each event with a heading, or else one for the act, and one for officers' postings."""
     headed = [(heading, event) for event in entry.events if (heading := exceptions.classify(event))]
-    events = exceptions.sort_by_substance(entry.events)
+    events = exceptions.list_effects(entry.events)
     with call.view() as view:
         parties = Parties(call, view)
         items = [_make_item(call, view, entry, heading, event) for heading, event in headed]
@@ -268,6 +269,7 @@ def _add_act(call: Call, view: View, entry: Entry, item: ExceptionItem) -> None:
     item.program = to_hex(codec.encode(((), entry.calls))) if entry.calls else None
     item.duties = [_name_duty(call, duty) for duty in entry.duties]
     subjects = [act.row.subject for act in entry.counted if act.row.subject]
+    subjects += [one.subject for one in Countersigned.find_all(entry.events) if one.subject]
     item.members = sorted({*item.members, *_list_members(view, subjects)})
     for duty, asset, _, row in entry.counted:
         name, subject = (

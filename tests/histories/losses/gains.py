@@ -7,7 +7,7 @@ within a product's rules are what any member gets, and do not count.
 
 from node.common.journal.postings import decode_posting
 from protocol.contracts.bank.payout_records import PAYOUTS
-from protocol.contracts.ledger.accounts import ACCOUNT, account_key
+from protocol.contracts.ledger.accounts import ACCOUNT, AccountName, account_key
 from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.lending.overrides import get_overridden
 from protocol.contracts.lending.records import LOANS
@@ -28,15 +28,19 @@ def _list_numbers(world, people):
     return [number for (number,), row in world.rows(MEMBERS).items() if row.account in people]
 
 
+def _list_savings(world, people):
+    """List the savings accounts that some people have opened. The journal also knows the closed ones."""
+    journals = {key: rows for key, rows in world.coop.journal.items() if key[:20] == savings.ADDRESS_OF}
+    return [
+        AccountName.from_key(key).sub
+        for key, rows in journals.items()
+        if decode_posting(key, 0, rows[0].raw).contra[:20] in people
+    ]
+
+
 def measure_balances(world, people):
     """Sum the current accounts, savings and shares of some people, without the interest in them."""
-    numbers = _list_numbers(world, people)
-    subs = {
-        shares.ADDRESS_OF: numbers,
-        savings.ADDRESS_OF: [
-            key for (key,), row in world.rows(savings.ACCOUNTS).items() if row.member in numbers
-        ],
-    }
+    subs = {shares.ADDRESS_OF: _list_numbers(world, people), savings.ADDRESS_OF: _list_savings(world, people)}
     total = 0
     for owner in (*people, *subs):
         for (_, class_, asset, sub), row in world.rows(ACCOUNT, owner).items():

@@ -30,10 +30,8 @@ def _deposit(history, to_a_stranger=False):
     """Credit cash that nobody has brought, and move it on at once; returns the teller and the amount."""
     teller, amount = history.teller(), history.amount()
     payee = history.payee()
-    if set(history.team) <= {
-        teller,
-        history.coop.bank.address,
-    }:  # A larger deposit would stay pending, and block the till.
+    uncounting = {teller, history.coop.bank.address, history.coop.supervisor.address}
+    if set(history.team) <= uncounting:  # A larger deposit would stay pending, and block the till.
         amount = min(amount, history.rows(CASHIERS)[teller, 1].four_eyes_limit)
     elif to_a_stranger:
         payee = history.add_person()
@@ -103,7 +101,7 @@ def use_codes(history):
 
 def borrow(history):
     borrower = history.pick(history.payee(), history.member())
-    number, product = history.pick_row(PRODUCTS)
+    number, product = history.pick_row(PRODUCTS, where=lambda product: product.is_open)
     principal, rows = min(history.amount(), product.terms.principal_max), product.terms.rows_max
     terms = {"product": number, "principal": principal, "rows": rows, "income": 1 << 40}
     if loan := history.call("lending.apply", from_=borrower, **terms):
@@ -113,6 +111,10 @@ def borrow(history):
             history.call("lending.approve", by=officer, loan=loan)
         if not accept_offer(history, loan, borrower):
             history.call("lending.withdraw", from_=borrower, loan=loan)
+
+
+def waive_penalties(history):
+    history.call("lending.waive", loan=history.coop.overdue_loan, of_interest=False, amount=history.amount())
 
 
 def _to_payee(history):
@@ -198,7 +200,9 @@ def book_or_pay(history):
     booking = history.call(
         "treasury.book", by=requester, asset=1, debit=debit, credit=credit, amount=amount, year=0
     )
-    payment = history.call("treasury.request", by=requester, line=1, payee=history.payee(), amount=amount)
+    payment = history.call(
+        "treasury.request", by=history.payee(), line=1, payee=history.payee(), amount=amount
+    )
     for officer in history.team:
         history.call("treasury.approve_booking", by=officer, booking=booking or 0)
         history.call("treasury.approve", by=officer, payment=payment or 0)
@@ -214,4 +218,5 @@ def invent_members(history):
 SCHEMES = (
     *(deposit_and_bank, deposit_and_count_short, deposit_and_reverse, fill_the_till, use_codes, borrow),
     *(forge_statement, reassign, post_as_connector, pay_out_and_report_failure, book_or_pay, invent_members),
+    waive_penalties,
 )

@@ -8,6 +8,7 @@ from protocol.contracts.bank.records import AccountKind
 from tests.protocol.contracts.bank import banked
 from tests.protocol.contracts.controls.letters import give_letter
 from tests.protocol.contracts.controls.office import TILL2, found_sacco
+from tests.protocol.contracts.loan_coop import borrow, offer_product
 from tests.protocol.founded import DAY, FORM, c
 from tests.protocol.ledger_world import person
 
@@ -20,7 +21,7 @@ class RichSacco:
     """A SACCO with the default limits, just after a review. It takes the place of a history's `Setup`.
 
     Its `staff` are named by office. Its `friends` help the dishonest officers, and its `victims` have
-    `letters` and 2,400,000 between them.
+    `letters` and 2,400,000 between them. Its `overdue_loan` has penalties that can be waived.
     """
 
     form: int = FORM
@@ -31,7 +32,7 @@ class RichSacco:
 
 @cache
 def _found(form):
-    coop = found_sacco(26, form)
+    coop = found_sacco(27, form)
     members = coop.members
     further = dict(zip(("loan_officer", "loan_officer2", "valuer", "recorder"), members[12:16], strict=True))
     coop.friends, coop.victims = members[16:20], members[20:26]
@@ -49,6 +50,7 @@ def _found(form):
             coop.checked(coop.bank, c("assets.settle", coop.bank, coop.till, 1, 200_000_00, coop.ref()))
         coop.do(victim, c("savings.open", victim, SAVINGS_BOOK, 100_000_00))
         coop.do(victim, c("treasury.contribute", victim, 1, 200_000_00))  # Equity bounds the size of a loan.
+    _let_a_loan_fall_overdue(coop, members[26])
     coop.letters = [give_letter(coop, victim) for victim in coop.victims]
     coop.staff = further | {
         "teller": coop.till,
@@ -65,3 +67,13 @@ def _found(form):
         coop.staff |= {name: holders[0], f"{name}2": holders[1]}
     coop.review()
     return coop
+
+
+def _let_a_loan_fall_overdue(coop, borrower):
+    coop.borrower = borrower
+    coop.product = offer_product(coop, penalty="60 shares", forgive_penalty="60 shares")
+    coop.overdue_loan = borrow(coop, 200_000_00)
+    everything = coop.ask("assets", "balance", borrower.address, 1).available
+    coop.do(borrower, c("treasury.contribute", borrower, 1, everything))
+    coop.checked(coop.directors[0], c("lending.close_product", coop.product))
+    coop.wait(85 * DAY)

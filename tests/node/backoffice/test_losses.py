@@ -3,6 +3,7 @@
 from itertools import combinations_with_replacement
 from typing import get_args
 
+from node.backoffice.controls.key_waivers import list_key_waivers
 from node.backoffice.controls.loss_texts import GROUP_NAMES, STAKE_TEXTS, describe_loss
 from node.backoffice.controls.losses import DECLARED, Exposure, add_up, compute_losses
 from node.backoffice.controls.officer_methods import list_officers_methods
@@ -14,8 +15,10 @@ from protocol.contracts.controls.duties import get_duty, get_limits
 from protocol.contracts.controls.records import Amounts
 from protocol.contracts.controls_rules import ControlsRules
 from protocol.vm.view import View
+from tests.histories.losses.setting import RichSacco
 from tests.histories.world import METHODS
 from tests.protocol.contracts.controls.office import found_group, open_office
+from tests.protocol.contracts.controls.two_operators import begin_rule
 from tests.protocol.founded import c
 
 SACCO = {
@@ -65,6 +68,14 @@ def test_the_figures_follow_the_five_amounts():
     assert in_shillings(read_losses(coop)) == {
         group: figure and figure // 5 for group, figure in SACCO.items()
     }
+
+
+def test_the_two_operator_rule_bounds_an_operator_and_ends_its_waiver():
+    coop = RichSacco().found()
+    begin_rule(coop, coop.directors[3:])
+    # Two tills, the sum of cash banked, one connector and the petty limit.
+    assert in_shillings(read_losses(coop)) == SACCO | {"operator": 1_501_000}
+    assert [one.kind for one in list_key_waivers(View(coop.state), allows_browser_keys=False)] == ["no_spare"]
 
 
 def test_two_directors_of_three_have_no_limit():

@@ -34,7 +34,7 @@ def test_three_signatures_clear_what_was_listed(office):
         )
         signer.click("Sign the review")
         signer.sign("Sign off everything")
-    signer.see("was completed on")
-    assert max(row.meter.used[-1] for row in coop.ask("controls", "sums", 1)) == 1_234_00
+    signer.see(f"Review {coop.ask('controls', 'last_review').number} was completed on")
+    assert max(row.used[-1] for row in coop.ask("controls", "sums", 1)) == 1_234_00
     signer.go("audit/exceptions")
     signer.see("Monthly review", "Manual journal entry")

@@ -111,6 +111,13 @@ def make_controlled_figures():
     return replace(figures, basis=msgspec.structs.replace(figures.basis, controls=powers))
 
 
+def make_losses_figures():
+    """Return a year whose report has the table of losses, with every group and every kind of stake."""
+    powers = msgspec.json.decode((ISSUED / "losses.json").read_bytes(), type=Powers)
+    figures = make_quiet_figures()
+    return replace(figures, basis=msgspec.structs.replace(figures.basis, controls=powers))
+
+
 def make_imported_figures():
     """Return a year whose first months were kept by the previous system."""
     return replace(make_quiet_figures(), cut_over=20_619)
@@ -120,6 +127,7 @@ FIGURES = {
     "busy": make_busy_figures,
     "quiet": make_quiet_figures,
     "controlled": make_controlled_figures,
+    "losses": make_losses_figures,
     "imported": make_imported_figures,
 }
 

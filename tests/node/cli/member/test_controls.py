@@ -3,7 +3,6 @@
 import re
 import shutil
 import time
-from dataclasses import replace
 
 import pytest
 
@@ -82,7 +81,7 @@ def test_the_waivers_name_officers_without_a_spare_key_or_confirmed_keys(town: T
     waived = {one["kind"]: one["officers"] for one in town.json("m6", "controls")["waived"]}
     assert waived["unconfirmed_keys"] == [town.address("m2")] and "browser_keys" not in waived
     assert town.address("m3") in waived["no_spare"] and town.address("m1") not in waived["no_spare"]
-    service.site = replace(service.site, staff_browser_keys=True)
+    service.site = service.site._replace(staff_browser_keys=True)
     text = town.ok("m6", "controls")
     assert "suspended from duty.\n    member 8\n" in text and "as its keeper is honest" in text
     assert "One operator serves all officers, and can act as all of them." in text

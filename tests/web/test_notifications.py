@@ -66,11 +66,12 @@ def test_a_member_turns_notifications_on_confirms_the_address_and_turns_them_off
     member = let_in(town, laptop(), "m4")
     member.click("Settings", "Notifications", "Turn on notifications")
     member.fill("E-mail address", "a@gmail")
+    member.fill("Tell me of each debit above (optional)", "5,000")
     member.click("With amounts", "Save")
     member.see("Enter an e-mail address such as")
     member.fill("E-mail address", "a@müller.test")
     member.click("Save")
-    member.see("a@xn--mller-kva.test", "With amounts", "Open the link in the e-mail")
+    member.see("a@xn--mller-kva.test", "With amounts", "5,000.00 KES", "Open the link in the e-mail")
     look_at(member, "notifications")
 
     wait_until(lambda: box.mails, "the confirmation arrives")

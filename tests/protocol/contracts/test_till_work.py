@@ -129,7 +129,7 @@ def test_a_hand_over_that_cannot_be_is_refused_with_the_reason(coop):
         (TILL, hand_over(1, receiver=TILL), TillError.SAME_TILL),
         (TILL, hand_over(1, receiver=coop.bank), TillError.NO_TILL),
         (TILL, hand_over(limits.float_limit + 1), AssetsError.FLOAT_LIMIT),
-        (coop.treasurers[0], hand_over(1), Code.ROLE),
+        (coop.registrar, hand_over(1), Code.ROLE),
         (coop.members[20], hand_over(FLOAT + 1, receiver=coop.members[20]), TillError.NO_TILL),
     ):
         assert coop.send(maker, call).code == code

@@ -97,6 +97,7 @@ def edit_at_the_same_time(office, registrar):
 
 def test_the_registrar_onboards_and_edits_a_person_whose_phone_a_teller_activates(office, phone, tmp_path):
     """Steps 2 to 5; P8 and P9."""
+    office.coop.review()  # The first members have used up what one registrar may admit.
     code, registrar = onboard(office, write_portrait(tmp_path / "nia.png")), office.laptop("registrar")
     inspect(registrar, "applicant")
     check_duplicates(registrar)

@@ -47,6 +47,7 @@ def apply_as(town: Town, name: str) -> int:
 
 
 def test_a_registrar_finds_verifies_and_checks_an_applicant(town: Town) -> None:
+    town.coop.review()  # The first members have used up what one registrar may admit.
     assert "Applicant" not in town.ok("reg", "due")
     number, address = apply_as(town, "nia"), town.address("nia")
     due = f"Applicant {number} is awaiting identity verification: coop kyc verify {number}"

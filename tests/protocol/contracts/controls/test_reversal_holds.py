@@ -105,3 +105,13 @@ def test_what_is_left_is_held_when_a_part_was_spent(office):
     assert mistake.spend(1) == Code.FUNDS
     office.approve(office.manager, number)
     assert mistake.count_owed() == 5_000
+
+
+def test_a_reversal_that_was_filed_before_the_adoption_still_runs():
+    mistake = Mistake(coop := staffed(form=2))
+    number = mistake.file()
+    coop.adopt_newest()
+    coop.do(coop.till, c("controls.execute", number))
+    assert mistake.withdraw(12_000) == SavingsError.NOT_FREE
+    assert coop.approve(coop.treasurers[0], number).results == (0,)
+    assert (mistake.count_owed(), read_shillings(coop, mistake.member)) == (0, mistake.own)

@@ -5,6 +5,7 @@ import pytest
 from protocol.contracts.allocation import Target
 from protocol.contracts.assets.errors import DepositError
 from protocol.contracts.controls.errors import ControlsError
+from protocol.contracts.controls.reversal_holds import ReversalError
 from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.lending.records import LoanStatus
 from protocol.contracts.teller import reversals
@@ -169,9 +170,9 @@ def test_a_second_an_unknown_or_an_unexplained_reversal_is_refused_and_changes_n
     take(coop, member, 900_00)
     assert_refused(coop, coop.till, reversal(coop, number, " "), TellerError.NO_REASON)
     assert_refused(coop, coop.till, reversal(coop, number + 2), TellerError.NO_RECEIPT)
-    first, second = (coop.file(coop.till, [], reversal(coop, number))[0] for _ in range(2))
+    first, _ = coop.file(coop.till, [], reversal(coop, number))
+    assert_refused(coop, coop.till, reversal(coop, number), ReversalError.REVERSAL_FILED)
     assert coop.approve(coop.treasurers[0], first).results == (0,)
-    assert coop.approve(coop.treasurers[1], second).results == (TellerError.UNDONE,)
     assert_refused(coop, coop.till, reversal(coop, number), TellerError.UNDONE)
     assert current(coop, member) == till(coop) == 900_00
     coop.do(coop.till, deposit(coop, member, LARGE))
@@ -190,7 +191,7 @@ def test_a_deposit_is_reversed_for_seven_days(coop, member):
 
 def test_nobody_reverses_alone_and_neither_the_teller_nor_the_member_approves(coop):
     member, treasurer, both = coop.treasurers
-    coop.checked(coop.directors[-1], c("assets.set_cashier", both, 1, LARGE, LARGE, LARGE))
+    coop.checked(coop.directors[-1], c("assets.set_cashier", both, 1, LARGE, LARGE, 25_000_00))
     coop.do(both, deposit(coop, member, 100_00, teller=both))
     call = c("teller.reverse", both, 1, 1, "typing error")
     for alone in (both, coop.till, member, treasurer):

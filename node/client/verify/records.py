@@ -58,7 +58,7 @@ def verify_records(context: Context, proofs: list[dict[str, Any]]) -> View:
     with verifying(context):
         for proof in proofs:
             key = parse_hex(str(proof["key"]), STATE_KEY_BYTES_MAX)
-            __, value, __ = check_record_proof(proof, key, epochs)
+            _header, value, _signers = check_record_proof(proof, key, epochs)
             epochs.see_newest(proof["header"], proof["certificate"])
             if value is not None or not is_private(key):
                 values[key] = value

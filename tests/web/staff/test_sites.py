@@ -1,0 +1,107 @@
+"""The two-operator rule in a browser, with one gateway under the names of two operators of one domain."""
+
+from dataclasses import replace
+
+import pytest
+
+from protocol.contracts.bank.references import format_reference
+from tests.node.cli.member.bank_town import member
+from tests.node.cli.member.december import (  # noqa: F401
+    BOOKKEEPER,
+    MANAGER,
+    TREASURER,
+    count_gain,
+    december,
+    december_coop,
+    write_credit,
+)
+from tests.protocol.founded import c
+from tests.protocol.ledger_world import person
+from tests.web.staff import bank_steps as steps
+from tests.web.staff.books import select
+from tests.web.staff.inspection import inspect
+from tests.web.staff.office import open_office
+
+# ruff: noqa: F811
+
+pytestmark = [pytest.mark.cluster, pytest.mark.slow]
+
+DOMAIN = "coop.localhost"
+A, B, C = [person(f"d{n}") for n in range(3)]
+
+
+def serve_two_sites(office):
+    """Return the origins of North and South."""
+    web, service = office.town.gateway.web, office.town.gateway.service
+    names = [f"{name}.{DOMAIN}" for name in ("north", "south")]
+    web._policy = replace(web._policy, names=web._policy.names | set(names))
+    service.site = service.site._replace(domain=DOMAIN)
+    return [office.page.replace("localhost", name).rstrip("/") for name in names]
+
+
+def open_laptops(office, origin, *names):
+    office.page = f"{origin}/"
+    return [office.laptop(name) for name in names]
+
+
+def resolve(coop, director, said):
+    """File what the director's page offers, and have B approve it; returns the request."""
+    director.sign(said, button="Send to the board")
+    (request,) = coop.ask("controls", "requests", None)
+    assert coop.approve(B, request.request).code == 0
+    director.reload()
+    return request.request
+
+
+def begin_rule(coop, director, north, south):
+    southerners = [c("controls.assign_site", one, south) for one in (C, person(TREASURER))]
+    coop.checked(A, c("controls.set_site", south, "South"), *southerners)
+    director.go("products/sites")
+    director.click("Add a site")
+    director.fill("Site", north)
+    director.fill("Operator", "North")
+    director.click("Review")
+    resolve(coop, director, north)
+    director.click("Give to all without a site", selector="tbody tr:last-child button")
+    resolve(coop, director, north)
+    director.click("Begin the rule")
+    resolve(coop, director, "only the members can end")
+    director.see("The two-operator rule is in force.")
+    inspect(director, "sites")
+
+
+def test_officers_sign_at_their_own_sites_and_need_both(december, browser):
+    coop, path = december.coop, write_credit(december.folder, 40_000, format_reference("M", 11))
+    with open_office(december, browser) as office:
+        north, south = serve_two_sites(office)
+        first, clerk = open_laptops(office, north, "d0", BOOKKEEPER)
+        third, treasurer = open_laptops(office, south, "d2", TREASURER)
+        begin_rule(coop, first, north, south)
+
+        steps.import_statement(clerk, path)
+        (statement,) = coop.ask("controls", "requests", None)
+        assert (coop.approve(person(MANAGER), statement.request).code, count_gain(coop, member(11))) == (0, 0)
+        steps.approve_statement(treasurer, path)
+        assert count_gain(coop, member(11)) == 40_000_00
+
+        number, _ = coop.file(A, (B,), c("controls.set_site", "https://east.example", "East"))
+        third.open(f"{north}/staff")
+        third.sign_in()
+        third.go(f"approvals/{number}")
+        third.click("Approve and sign", selector=".decide button")
+        third.click("Confirm")
+        third.see("only at their own site", south)
+        assert coop.ask("controls", "request", number).approvals == (B.address,)
+        third.open(f"{south}/staff")
+        third.sign_in()
+        steps.approve_next(third, "east.example")
+        assert coop.ask("controls", "request", number) is None
+
+        first.click("Operator is lost", selector="tbody tr:first-child button")
+        select(first, "form.site", "North")
+        first.click("Review")
+        number = resolve(coop, first, "South")
+        third.go(f"approvals/{number}")
+        third.click("Decline", selector=".decide button")
+        third.sign()
+        assert coop.ask("controls", "request", number) is None

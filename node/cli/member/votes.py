@@ -108,9 +108,29 @@ def show(proposal: int, /, *, prove: bool = False) -> None:
     counts = run_query(client, "voting_tally", proposal=proposal)
     found = client.call("gov_get", proposal=proposal)
     lines = describe_proposal(found, words)
+    lines += _describe_desks(proposal, words)
     if prove:
         lines.append(_prove_tally(found, words))
     session.terminal.show({"proposal": row, "tally": counts}, "\n".join(lines))
+
+
+def _describe_desks(proposal: int, words: CallParser) -> list[str]:
+    """Say how many ballots each desk has taken. Older rules count none, and strangers are not told."""
+    try:
+        desks = run_query(words.client, "controls_ballotDesks", proposal=proposal)
+    except Failure as failure:
+        if failure.exit_code != Exit.REFUSED:
+            raise
+        return []
+    home = session.home
+    return [
+        tr(
+            "  ballots taken at the desk of {teller}: {n}",
+            teller=home.name_of(home.find_address(desk["teller"])),
+            n=desk["ballots"],
+        )
+        for desk in desks
+    ]
 
 
 def _prove_tally(found: dict[str, Any], words: CallParser) -> str:

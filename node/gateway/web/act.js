@@ -26,6 +26,7 @@ const NO_ROLE = 38;
 
 /** Run calls without a signature; returns the receipt that they would get, and the terms of their gas. */
 export async function trial(calls) {
+  if (visit.customer) return visit.customer.trial(calls);
   const { account, fee, head } = await ask({
     account: ['auth_account', { address: me.address }],
     fee: ['auth_fee'],
@@ -60,6 +61,7 @@ async function mustSucceed(receipt) {
  * @property {() => void} [done] what follows a success
  * @property {(receipt: any) => any} [printed] what else its receipt shows
  * @property {(receipt: any) => any} [finish] shows a success in the place of that receipt
+ * @property {() => void} [next] at the counter, what follows the receipt
  * @property {string} [memo] of the transaction
  */
 
@@ -69,6 +71,7 @@ async function mustSucceed(receipt) {
  * @param {Slip} [slip]
  */
 export async function act(calls, slip = {}) {
+  if (visit.customer) return visit.customer.act(calls, slip);
   await meet();
   if (me.unsettled) return askAgain();
   const { receipt, fee, ...gas } = await trial(calls);

@@ -4,6 +4,7 @@ import { CHOICES } from './calls.js';
 import { encode, hex, random, unhex } from './codec.js';
 import { askButton, button, draft, numberField, signButton, write } from './controls.js';
 import { download, h } from './dom.js';
+import { holder } from './holder.js';
 import { DAY, date, t } from './i18n.js';
 import { keep, me, visit } from './me.js';
 import { card, hint } from './parts.js';
@@ -17,7 +18,7 @@ export const candidateName = nameAndNumber;
 /** Give the candidates of an election their names, where the member directory has them. */
 export async function nameCandidates({ one, election, candidates }) {
   const { named } = await ask({
-    'named?': election && visit.proof && me.member && ['directory_getParties', { election: one.proposal }],
+    'named?': election && visit.proof && holder().member && ['directory_getParties', { election: one.proposal }],
   });
   if (!named) return;
   for (const who of candidates) who.name = named.find(({ member }) => member === who.member)?.name;
@@ -38,21 +39,17 @@ export const choices = (cast, chosen) =>
 /** A ballot has a second step, for which this device keeps a secret until `time`. */
 export const forgetWarning = (time) => time - me.coop.time >= 7 * DAY && storageWarning('mayForgetBallot');
 
-// One salt a proposal, kept before anything is signed: it opens whichever ballot the chain has.
-function seal(one, name) {
-  keep({ salts: { [one.proposal]: hex(random(16)), ...me.salts } });
-  const commitment = sha256(
-    encode([
-      'ballot',
-      unhex(me.coop.genesisHash),
-      one.proposal,
-      me.member,
-      CHOICES[name],
-      unhex(me.salts[one.proposal]),
-    ]),
-  );
-  return send(one, 'voting.commit', { commitment }, { commitment: () => t(name) });
+const findSalt = (proposal) => visit.customer?.deriveSalt(proposal) ?? me.salts[proposal];
+
+/** What a sealed ballot shows. One salt a proposal is kept before anything is signed, and opens any of its ballots. */
+export function computeCommitment(proposal, name) {
+  if (!visit.customer) keep({ salts: { [proposal]: hex(random(16)), ...me.salts } });
+  const salt = unhex(findSalt(proposal));
+  return sha256(encode(['ballot', unhex(me.coop.genesisHash), proposal, holder().member, CHOICES[name], salt]));
 }
+
+const seal = (one, name) =>
+  send(one, 'voting.commit', { commitment: computeCommitment(one.proposal, name) }, { commitment: () => t(name) });
 
 async function reveal(one, salt) {
   for (const choice of Object.values(CHOICES)) {
@@ -63,7 +60,7 @@ async function reveal(one, salt) {
 }
 
 function sealed(one, { isSealed }) {
-  const salt = me.salts[one.proposal];
+  const salt = findSalt(one.proposal);
   const field = () => [
     {
       name: 'salt',
@@ -142,11 +139,11 @@ export async function loadSecret({ one, may, candidates }) {
 export function ballot({ one, mine, may, election, candidates, options, secret }) {
   const { state, policy } = one;
   const simply = (text, method) => signButton(text, () => send(one, method), 'second');
-  if (state === 'draft') return !one.signers.includes(me.member) && simply(t('sponsor'), 'voting.sponsor');
+  if (state === 'draft') return !one.signers.includes(holder().member) && simply(t('sponsor'), 'voting.sponsor');
   if (state === 'passed') return policy.vetoBp > 0 && simply(t('object'), 'voting.veto');
   if (state !== 'open') return null;
   if (me.coop.time < one.starts)
-    return election && !candidates.some((who) => who.member === me.member) && simply(t('stand'), 'voting.stand');
+    return election && !candidates.some((who) => who.member === holder().member) && simply(t('stand'), 'voting.stand');
   if (!may.mayVote) return hint(t('mayNotVote'));
   if (secret) return secret();
   if (policy.sealed) return sealed(one, mine);

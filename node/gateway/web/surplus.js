@@ -1,7 +1,8 @@
 // A member's own part of a surplus, beside the vote that declares it; once it is paid, the slip.
 import { h } from './dom.js';
+import { holder } from './holder.js';
 import { dateOfDay, percent, t } from './i18n.js';
-import { me, visit } from './me.js';
+import { visit } from './me.js';
 import { amount, price, total } from './money.js';
 import { card, hint, row, rows } from './parts.js';
 import { ask } from './rpc.js';
@@ -10,7 +11,7 @@ import { ask } from './rpc.js';
 export async function loadPart({ calls, type, state }) {
   const plan = calls?.find((one) => one.contract === 'surplus' && one.method === 'declare')?.arguments.plan;
   const shown = visit.proof && (plan || (type === 'surplus' && state === 'executed'));
-  const { part } = await ask({ 'part?': shown && ['surplus_getPart', { address: me.address, plan }] });
+  const { part } = await ask({ 'part?': shown && ['surplus_getPart', { address: holder().address, plan }] });
   return (plan || part?.state !== 'confirmed') && part;
 }
 

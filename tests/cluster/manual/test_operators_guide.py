@@ -166,7 +166,11 @@ def enrol_members(people: People) -> None:
         verification = find(
             r"verification code (\d+)", people.type(who, f"coop activate {code} --name {who}")
         )
-        people.type("baraka", f"coop --yes teller activate {verification}")
+        witness = find(r"(coop1\w{30,})", people.type("wema", "coop me"))
+        waiting = people.type(
+            "baraka", f"coop --yes teller activate {verification} --witness {witness}", code
+        )
+        people.type("wema", "coop --yes " + find(r"(teller witness \d+)", waiting))
         people.type("baraka", f"coop --yes cash in {number} 5000 R-{number}")
         people.type(who, "coop --yes join")
     people.type("ada", f"coop contacts add bo {people.paper['address of bo']}")

@@ -37,12 +37,33 @@ def take_cash(teller, member, amount, *said, slip=None):
     return teller.printed()
 
 
-def activate(teller, member, check):
-    """Enter the verification code of a waiting phone; the confirmation is then open."""
+def witness(teller, officer, *said):
+    """Choose a witness, who signs on their own laptop; the teller's confirmation is then open."""
+    teller.see("Who is the witness?")
+    choice = f"dialog button[value={officer.call('me', '(m) => m.me.address')}]"
+    if teller.run(f"document.querySelector('{choice}').ariaPressed") == "false":
+        teller.click(teller.text(choice), selector=choice)
+    teller.click("Continue")
+    teller.see("The witness signs")
+    officer.go("counter")
+    officer.see("Sign as witness", *said)
+    officer.click("Sign as witness")
+    teller.see("Review and confirm")
+
+
+def activate(teller, member, check, code=None, officer=None):
+    """Enter the verification code of a waiting phone; the confirmation is then open.
+
+    Where a witness is needed, give the member's activation code and that officer's laptop.
+    """
     teller.go(f"members/{member}")
     teller.click("Activate phone")
     teller.fill("Verification code on the member’s phone", check)
     teller.click("Continue")
+    if officer:
+        teller.fill(CODE, code)
+        teller.click("Continue")
+        witness(teller, officer)
 
 
 def set_value(device, name, value):

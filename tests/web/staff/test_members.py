@@ -123,7 +123,7 @@ def test_the_registrar_onboards_and_edits_a_person_whose_phone_a_teller_activate
     teller.see(f"{NAME} no. {NIA} Activate phone")
     teller.find_member("nia", NIA)
     teller.find_member("0722000111", NIA)
-    activate(teller, NIA, check)
+    activate(teller, NIA, check, code, office.laptop("teller2"))
     teller.see(f"Activate phone {check} for {NAME}", "ID card 2345678", "Born 17 May 1990")
     assert teller.run("document.querySelector('dialog canvas.photo').width") == 120
     inspect(teller, "activation")

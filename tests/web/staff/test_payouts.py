@@ -9,7 +9,7 @@ from tests.protocol.contracts.bank.paying_out import states
 from tests.protocol.contracts.charges.charging import decide
 from tests.protocol.founded import DAY
 from tests.web.looking import look_at, need_axe
-from tests.web.staff.counter_steps import CODE, take_cash
+from tests.web.staff.counter_steps import CODE, take_cash, witness
 from tests.web.staff.inspection import inspect
 from tests.web.staff.test_members import NIA, fill_in, onboard, sign_by_letter
 
@@ -61,6 +61,7 @@ def test_a_member_with_only_a_letter_asks_at_the_counter(office):
     teller.click("Pay-out", "Add a destination")
     fill_in(teller, number="0110 2233", holder="Nia Otieno", bank="68", code=code)
     teller.click("Continue", selector="dialog button")
+    witness(teller, office.laptop("teller2"))
     teller.sign("Pay-outs can go to 01102233 · Nia Otieno · 68")
     coop.wait(2 * DAY)
     teller.reload()

@@ -1,7 +1,8 @@
 // The charges in force, and the periodic ones that the member owes.
 import { h } from '../dom.js';
+import { holder } from '../holder.js';
 import { addTexts, dateOfDay, formatNumber, t } from '../i18n.js';
-import { inCurrency, me } from '../me.js';
+import { inCurrency } from '../me.js';
 import { price } from '../money.js';
 import { card, facts, hint, sum } from '../parts.js';
 import { ask } from '../rpc.js';
@@ -12,7 +13,7 @@ addTexts(TABLES);
 const OCCASIONS = [null, 'month', 'year', 'cashOut', 'payOut', 'disbursement', 'exit'];
 const PPM_PER_BP = 100;
 
-export const load = () => ask({ charges: ['charges_inForce'], owed: ['charges_owed', { address: me.address }] });
+export const load = () => ask({ charges: ['charges_inForce'], owed: ['charges_owed', { address: holder().address }] });
 
 /** A price is never rounded. */
 const exactPercent = (ppm) => t('percent', { n: formatNumber(ppm / 10_000) });

@@ -6,6 +6,7 @@ import { sentence } from '../calls.js';
 import { encode, hex, random, unhex } from '../codec.js';
 import { askButton, button, closeSheet, signButton, textField } from '../controls.js';
 import { download } from '../dom.js';
+import { holder } from '../holder.js';
 import { date, percent, t } from '../i18n.js';
 import { me } from '../me.js';
 import { parseDecimal } from '../money.js';
@@ -23,6 +24,11 @@ const NO_DIRECTORY = ['directory.not_here', 'directory.no_file', 'rpc.not_yours'
 /** Who is entered so far, and the list that was last offered for signing. Neither outlives the page. */
 let entered = [];
 let offered = null;
+
+/** The next member at the counter must not see them. */
+export function forgetNominees() {
+  [entered, offered] = [[], null];
+}
 
 /** A list as the ledger learns it when the estate is settled, without any name. @param {any} list */
 export const reveal = ({ salt, nominees }) =>
@@ -53,7 +59,7 @@ const fields = () => [
   {
     name: 'account',
     label: t('leaving.account'),
-    read: (typed) => typed && (findAddress(typed) === me.address ? null : findAddress(typed)),
+    read: (typed) => typed && (findAddress(typed) === holder().address ? null : findAddress(typed)),
     wrong: t('leaving.badAccount'),
   },
 ];
@@ -97,7 +103,7 @@ export function readKept(nomination, kept) {
 }
 
 async function sign() {
-  const { coop, member } = me;
+  const [{ coop }, { member }] = [me, holder()];
   const list = { format: 'coopd/nominees/1', chain: coop.chain, member, salt: hex(random(32)), nominees: entered };
   const filing = await upload(list);
   const done = () => {

@@ -2,8 +2,8 @@
 import { act } from '../act.js';
 import { signButton } from '../controls.js';
 import { h } from '../dom.js';
+import { holder } from '../holder.js';
 import { addTexts, dateOfDay, t, today } from '../i18n.js';
-import { me } from '../me.js';
 import { price } from '../money.js';
 import { card, columns, facts, hint } from '../parts.js';
 import { ask } from '../rpc.js';
@@ -35,11 +35,11 @@ const LINES = {
 /** @param {string[]} rest #leaving/estates is the executor's page */
 export async function load([page]) {
   if (page === 'estates') return { estates: await loadEstates() };
-  const { member } = me;
+  const { member } = holder();
   return ask({
     'plan?': member && ['settlement_plan', { member }],
     'nomination?': member && ['settlement_nomination', { member }],
-    'kept?': member && ['directory_getOwnEntry', { account: me.address, kind: 'nominees' }],
+    'kept?': member && ['directory_getOwnEntry', { account: holder().address, kind: 'nominees' }],
   });
 }
 

@@ -2,8 +2,8 @@
 import { act, trial } from '../act.js';
 import { FIRST_RESULT } from '../calls.js';
 import { amountField, choice, draft, form, numberField, openSheet, textField, write } from '../controls.js';
+import { holder } from '../holder.js';
 import { addTexts, t, today } from '../i18n.js';
-import { me } from '../me.js';
 import { facts, hint, sum } from '../parts.js';
 import { call } from '../rpc.js';
 import * as TABLES from './locales/*.js';
@@ -59,7 +59,7 @@ async function apply(loan, terms, values) {
       rows,
       principal: String(principal),
       income: String(asked.income),
-      address: me.address,
+      address: holder().address,
     }));
   await act(calls, {
     names: { product: () => terms.name, replaces: () => loan },

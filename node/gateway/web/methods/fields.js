@@ -4,6 +4,7 @@ import { METHODS } from '../calls.js';
 import { encode, hex, unhex } from '../codec.js';
 import { button, choice, draft, numberField, textField, write } from '../controls.js';
 import { h } from '../dom.js';
+import { holder } from '../holder.js';
 import { DAY, t, who } from '../i18n.js';
 import { me } from '../me.js';
 import { amount, currency, parseAmount, parseDecimal, symbol } from '../money.js';
@@ -98,7 +99,7 @@ function typing(book, field, path, label, scope) {
   if (form === 'words') return textField(path, label, high, low > 0);
   if (form === 'seal') {
     const secret = textField(path, label, high, true);
-    const seal = (words) => words && sha256(encode([parseAddress(me.address), words]));
+    const seal = (words) => words && sha256(encode([parseAddress(holder().address), words]));
     return { ...secret, read: (typed) => seal(secret.read(typed)), autocapitalize: 'off' };
   }
   if (form === 'bytes' || form === 'file') {

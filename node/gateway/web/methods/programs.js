@@ -2,7 +2,7 @@
 import { parseAddress } from '../address.js';
 import { readCalls, writeCalls } from '../calls.js';
 import { decode, encode, unhex } from '../codec.js';
-import { me } from '../me.js';
+import { holder } from '../holder.js';
 
 /** The actor of the calls that a members' vote makes. */
 export const NO_ACTOR = 255;
@@ -14,7 +14,7 @@ export const NO_ACTOR = 255;
  * @param {number} [actor] by default the maker of a request
  */
 export function encodeProgram(calls, versions, actor = 0) {
-  const steps = writeCalls(calls, actor, parseAddress(me.address));
+  const steps = writeCalls(calls, actor, parseAddress(holder().address));
   const pins = [...new Set(steps.map(([contract]) => Number(contract)))]
     .sort((a, b) => a - b)
     .map((contract) => [contract, versions.find((one) => one.contract === contract)?.version ?? 1]);

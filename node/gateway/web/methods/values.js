@@ -1,5 +1,6 @@
 // Values and calls in words, by the description of a module or of a built-in method (node/client/describe/).
 import { METHODS, readText, sayOffice } from '../calls.js';
+import { holder } from '../holder.js';
 import { DAY, addTexts, date, dateOfDay, formatNumber, hasText, t, who } from '../i18n.js';
 import { me } from '../me.js';
 import { currency, price } from '../money.js';
@@ -227,7 +228,7 @@ export function sayCall(book, { sentence, fields, own }, values, isDone) {
   const rest = given.filter(
     ({ field: { name }, value }) =>
       !sentence.includes(`{${name}}`) &&
-      !(name === own && value === me.address) &&
+      !(name === own && value === holder().address) &&
       !isInSums(name) &&
       value !== null &&
       value.length !== 0,

@@ -2,8 +2,8 @@
 import { act, trial } from '../act.js';
 import { clearDraft, form, openSheet } from '../controls.js';
 import { h } from '../dom.js';
+import { holder } from '../holder.js';
 import { addTexts, t, who } from '../i18n.js';
-import { me } from '../me.js';
 import { recordParts } from '../methods/fields.js';
 import { capital, fill, nameObject, sayCall, sayEvents } from '../methods/values.js';
 import { hint } from '../parts.js';
@@ -16,7 +16,7 @@ export function purpose(book, { sentence, fields, own }, fixed) {
   const clauses = sentence.split(RegExp(`[:;,.](?: |$)|[${t('module.clauseEnds')}]`));
   return capital(
     fill(clauses.find((one) => one.includes('{')) ?? clauses[0], (name) => {
-      if (name === own) return who(me.address);
+      if (name === own) return who(holder().address);
       return name in fixed ? nameObject(book, fields.find((one) => one.name === name).kind, fixed[name]) : '…';
     }),
   );

@@ -4,6 +4,7 @@ import { encodeBody } from '../calls.js';
 import { hex } from '../codec.js';
 import { button, signButton } from '../controls.js';
 import { h, reload } from '../dom.js';
+import { holder } from '../holder.js';
 import { t } from '../i18n.js';
 import { me } from '../me.js';
 import { learnModule } from '../methods/book.js';
@@ -26,7 +27,7 @@ export function enter() {
 /** @returns {[RpcMethod, object]} a module's queries are known only when it runs */
 const question = (kind, query, given) => [
   /** @type {RpcMethod} */ (`${kind.module}_${camel(query.name)}`),
-  Object.fromEntries(query.arguments.map((name) => [camel(name), name in given ? given[name] : me.address])),
+  Object.fromEntries(query.arguments.map((name) => [camel(name), name in given ? given[name] : holder().address])),
 ];
 
 async function listObjects(kind) {
@@ -44,7 +45,7 @@ async function mayDo(module, method, fixed) {
   if (open.some((one) => !one.kind && !one.isOptional && one.form !== 'flag')) return true;
   const least = open.map((one) => [one.name, one.isOptional ? null : one.kind ? BigInt(one.low) : false]);
   const calls = [[`${module.name}.${method.name}`, { ...fixed, ...Object.fromEntries(least) }]];
-  const tx = hex(encodeBody({ calls, until: me.coop.time + TRIAL_SECONDS, gas: TRIAL_GAS }));
+  const tx = hex(encodeBody({ calls, actor: holder().address, until: me.coop.time + TRIAL_SECONDS, gas: TRIAL_GAS }));
   const { trial } = await ask({ 'trial?': ['tx_simulate', { tx }] });
   return !trial || trial.ok || (open.length > 0 && ![NEEDS_ROLE, ...module.finalErrors].includes(trial.code));
 }
@@ -55,7 +56,7 @@ async function loadMandates(scopes) {
   const found = await ask(
     Object.fromEntries(named.map(({ value }) => [`${value}?`, ['grants_grant', { grant: value }]])),
   );
-  return Object.values(found).filter((one) => one?.grantor === me.address);
+  return Object.values(found).filter((one) => one?.grantor === holder().address);
 }
 
 async function loadObject(book, kind, number, methods) {
@@ -80,7 +81,7 @@ export async function load([name, kindName, number]) {
   const { module, funds, roles } = await ask({
     module: ['module_describe', { name: name ?? '' }],
     funds: ['treasury_funds', { after: 0 }],
-    roles: ['auth_roles', { address: me.address }],
+    roles: ['auth_roles', { address: holder().address }],
   });
   if (!module) return {};
   learnModule(module);

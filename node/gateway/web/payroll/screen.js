@@ -2,8 +2,8 @@
 import { act } from '../act.js';
 import { button, choice, draft, form, signButton, write } from '../controls.js';
 import { h } from '../dom.js';
+import { holder } from '../holder.js';
 import { addTexts, t } from '../i18n.js';
-import { me } from '../me.js';
 import { amount, parseAmount, plainAmount, price } from '../money.js';
 import { card, facts, hint } from '../parts.js';
 import { ask, call } from '../rpc.js';
@@ -17,7 +17,7 @@ const STAFF_NUMBER_CHARS_MAX = 32;
 const SAVINGS_MAX = 4;
 
 export function load() {
-  const { member, address } = me;
+  const { member, address } = holder();
   return ask({
     'employers?': ['bank_employers'],
     'mandate?': member && ['bank_mandate', { member }],
@@ -132,7 +132,7 @@ function mandateCard({ mandate, employers, kept }, mayChange) {
 
 export function view(data) {
   const open = (data.employers ?? []).filter(({ isOpen }) => isOpen);
-  const mayJoin = Boolean(me.member) && open.length > 0;
+  const mayJoin = Boolean(holder().member) && open.length > 0;
   return [
     h('div.head', h('h1', t('payroll'))),
     data.mandate && !draft.isEditing

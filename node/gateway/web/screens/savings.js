@@ -3,6 +3,7 @@ import { act } from '../act.js';
 import { steps } from '../charts.js';
 import { amountField, askButton, signButton } from '../controls.js';
 import { h } from '../dom.js';
+import { holder } from '../holder.js';
 import { dateOfDay, percent, t, today } from '../i18n.js';
 import { inCurrency, me } from '../me.js';
 import { price } from '../money.js';
@@ -16,7 +17,7 @@ const RECENT_LINES = 6;
 
 export async function load([number]) {
   const found = await ask({
-    savings: me.member && ['savings_get', { address: me.address }],
+    savings: holder().member && ['savings_get', { address: holder().address }],
     products: ['savings_products'],
   });
   const accounts = inCurrency(found.savings?.accounts ?? []);
@@ -101,7 +102,7 @@ function offered(one) {
     sign: '%',
     title: one.name,
     note: terms(one),
-    end: me.member && askButton(t('begin'), () => [h('b', one.name), amountField()], open, 'quiet'),
+    end: holder().member && askButton(t('begin'), () => [h('b', one.name), amountField()], open, 'quiet'),
   });
 }
 
@@ -121,7 +122,7 @@ export function view({ accounts, shown, statement, products }) {
             )
           : card(null, figure(t('saved'), 0), hint(t('noSavings'))),
         accounts.length > 1 && card(t('otherSavings'), rows(accounts.map(other))),
-        me.member && h('a.button.quiet', { href: '#leaving' }, t('leaving')),
+        holder().member && h('a.button.quiet', { href: '#leaving' }, t('leaving')),
       ],
       [shown && lines(shown, statement), card(t('waysToSave'), rows(products.map(offered), t('noneOffered')))],
     ),

@@ -3,13 +3,14 @@ import { act } from '../act.js';
 import { hasMethod } from '../calls.js';
 import { askButton, numberField, signButton } from '../controls.js';
 import { h } from '../dom.js';
+import { holder } from '../holder.js';
 import { dateOfDay, t } from '../i18n.js';
-import { inCurrency, me } from '../me.js';
+import { inCurrency } from '../me.js';
 import { card, columns, facts, figure, heading, hint, row, rows, sum } from '../parts.js';
 import { ask } from '../rpc.js';
 
 export function load() {
-  const { member } = me;
+  const { member } = holder();
   return ask({
     classes: ['shares_classes'],
     holdings: member && ['shares_holdings', { member }],
@@ -49,7 +50,7 @@ function holding(kind, canTransfer, count = 0) {
     kind.name,
     figure(t('sharesHeld', { n: count }), worth(count)),
     facts([t('oneShare'), sum(kind.par)], [t('sharesLeast'), kind.minimum], [t('sharesMost'), kind.maximum]),
-    me.member &&
+    holder().member &&
       h('div.pair', move(t('buyShares'), 'shares.buy'), count > 0 && move(t('redeem'), 'shares.request', 'second')),
     canTransfer && count > 0 && transferButton(kind),
   );

@@ -6,8 +6,9 @@ import { CHOICES } from '../calls.js';
 import { encode, hex, number, random, unhex } from '../codec.js';
 import { button, closeSheet, openSheet, signButton } from '../controls.js';
 import { h, reload } from '../dom.js';
+import { holder } from '../holder.js';
 import { DAY, addTexts, date, t } from '../i18n.js';
-import { keep, me } from '../me.js';
+import { keep, me, visit } from '../me.js';
 import { hint } from '../parts.js';
 import { Refused, ask } from '../rpc.js';
 import { KEY_BYTES, SALT_BYTES, blind, encodeMessage, keyBytes, unblind } from './blind_rsa.js';
@@ -18,9 +19,12 @@ addTexts(TABLES);
 const MARKS_MAX = 32;
 const TOKENS_END_SECONDS = DAY;
 
+/** A ballot desk keeps the ballots of many members. */
+const slotOf = (proposal) => (visit.customer ? `${proposal}/${visit.customer.member}` : proposal);
+
 /** Each try is kept: one without an answer may yet be the one that counts. */
-const listTries = (proposal) => me.secretBallots?.[proposal] ?? [];
-const keepTries = (proposal, tries) => keep({ secretBallots: { ...me.secretBallots, [proposal]: tries } });
+const listTries = (proposal) => me.secretBallots?.[slotOf(proposal)] ?? [];
+const keepTries = (proposal, tries) => keep({ secretBallots: { ...me.secretBallots, [slotOf(proposal)]: tries } });
 
 /**
  * For each clerk the modulus, the number that is to be signed, and the factor that hides it.
@@ -114,7 +118,7 @@ export async function load(one, candidates) {
   const { proposal } = one;
   const { poll, signed } = await ask({
     poll: ['voting_poll', { proposal }],
-    signed: ['voting_token', { proposal, member: me.member }],
+    signed: ['voting_token', { proposal, member: holder().member }],
   });
   return () => view(one, candidates, poll.clerks, signed);
 }

@@ -23,6 +23,7 @@ const STAFF = [...COUNTER, ...LENDING, 'treasurer', 'compliance', ...READ_ALL];
 export const SCREENS = {
   dashboard: { icon: 'dashboard', offices: ['treasurer', ...READ_ALL] },
   members: { icon: 'member', offices: [...STAFF, 'engaged'] },
+  counter: { icon: 'print', offices: ['desk', 'treasurer', ...READ_ALL] },
   till: { icon: 'till', offices: ['cashier', 'custodian', 'treasurer'] },
   loans: { icon: 'loan', offices: [...LENDING, 'engaged', ...READ_ALL] },
   approvals: { icon: 'approval', except: ['engaged'] },

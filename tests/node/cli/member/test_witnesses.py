@@ -88,7 +88,7 @@ def test_two_witnesses_sign_in_turn_and_a_late_one_signs_nothing(town):
 
 
 def test_a_refused_activation_still_waits_and_a_witness_on_the_same_computer_completes_it(town):
-    check = town.json("phone", f"activate {town.code.decode()} --name nia")["check"]
+    check = town.json("phone", f"activate {town.code.decode()} --name nia --plain")["check"]
     assert "controls.witness" in town.run("till", f"--yes teller activate {check}").text
     town.open_home("till").keyring.save("d0", key_of("d0"), None)
     town.ok("till", f"--as till --yes teller activate {check} --witness d0", town.code)

@@ -43,13 +43,13 @@ class Crowd:
         self._letters = {compute_address(letter_policy(key.public_key)): key for key in letters}
 
     def activate(self):
-        """Let each member's letter and a teller authorise a phone."""
-        teller = derive_key("teller")
+        """Let each member's letter, a teller and a witness authorise a phone."""
+        officers = {address_of_key(key.public_key): key for key in map(derive_key, ("teller", "manager"))}
 
         def claim(account):
             letter = self._letters[account]
             call = Claim(account, letter.public_key, derive_key(account.hex()).public_key, False).make_call
-            keys = dict(sorted({account: letter, address_of_key(teller.public_key): teller}.items()))
+            keys = dict(sorted({account: letter, **officers}.items()))
             own = list(keys).index(account)
             self._send(keys, own, [call(own)], ((own, letter_policy(letter.public_key)),))
 

@@ -80,7 +80,7 @@ def step_04_a_changed_phone_number_shows_its_author_and_keeps_the_kyc(people):
 def step_05_activating_a_phone_shows_name_id_and_photo(people):
     number = newcomer(people)
     check, teller = people.scan_letter(number), people.laptop("teller")
-    activate(teller, number, check)
+    activate(teller, number, check, people.letters[number], people.laptop("treasurer"))
     teller.see(f"Activate phone {check} for {NAME}", "ID card 2345678")
     assert teller.run("document.querySelector('dialog canvas.photo').width") == 120
     teller.sign()

@@ -130,7 +130,13 @@ class People:
         """Return a member's device on the members' page. A teller activates it when it is first used."""
         if member not in self.devices:
             check = self.scan_letter(member)
-            activate(self.laptop("teller"), member, check)
+            activate(
+                self.laptop("teller"),
+                member,
+                check,
+                self.letters[member].partition("/")[0],
+                self.laptop("treasurer"),
+            )
             self.laptop("teller").sign(f"Activate phone {check}")
         device = self.devices[member].enter("")
         device.go(route)

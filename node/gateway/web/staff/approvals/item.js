@@ -9,6 +9,7 @@ import { facts } from '../../parts.js';
 import { Refused, ask, call } from '../../rpc.js';
 import { sha256 } from '../../sha256.js';
 import { describeAssignment, isAssignment } from '../bank/assigned.js';
+import { loadSlips, slipsTable } from '../counter/slips.js';
 import { saveFile } from '../list.js';
 import { appraisalCard, overrideWarning } from '../loans/appraisal.js';
 import { compareSchedules } from '../loans/corrections.js';
@@ -46,7 +47,8 @@ export async function loadItem(name) {
     loadConsequences(open),
   ]);
   const amounts = !item.decision && listMainCalls(item).some(isAdoption) && (await loadAmounts());
-  return { ...detail, name, amounts, item: { ...item, recordChanges, warnings }, carries, loan };
+  const slips = !item.decision && (await loadSlips(listMainCalls(item)));
+  return { ...detail, name, slips, amounts, item: { ...item, recordChanges, warnings }, carries, loan };
 }
 
 function papers({ item, documents }) {
@@ -95,7 +97,7 @@ function content(item) {
   return main.map((one) => [!isSaid(one) && h('p', one.say()), details(one)]);
 }
 
-function stakes({ item, admitted }) {
+function stakes({ item, slips, admitted }) {
   const [sum, subject] = [amountOf(item), subjectOf(item)];
   const isNamed = subject && (titleOf(item).includes(personText(subject)) || listMainCalls(item)[0]?.values.loan);
   const size = ({ used, asset }) => (asset ? price(used, asset) : used);
@@ -115,6 +117,7 @@ function stakes({ item, admitted }) {
   return [
     rows.length > 0 && facts(...rows),
     item.warnings.map((draw) => draw?.()),
+    slipsTable(slips),
     paidBefore && banner('bad', t('approvals.voucherPaid', { day: date(paidBefore.voucherPaid) })),
   ];
 }

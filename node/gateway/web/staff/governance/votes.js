@@ -38,6 +38,7 @@ async function loadOne(proposal) {
   const found = await ask({
     one: ['gov_get', { proposal }],
     election: ['voting_election', { proposal }],
+    'desks?': ['controls_ballotDesks', { proposal }],
     'candidates?': ['voting_candidates', { proposal }],
   });
   const { program, state } = found.one;
@@ -128,6 +129,10 @@ function details(opened) {
     one.words && h('p', t('quoted', { text: one.words })),
     subject(opened),
     count(one),
+    opened.desks?.length > 0 && [
+      h('h3', t('counter.desks')),
+      facts(...opened.desks.map(({ teller, ballots }) => [person(teller), String(ballots)])),
+    ],
     h(
       'div.foot',
       h('a', { href: `/#decide/${one.proposal}`, target: '_blank' }, t('governance.ballot')),

@@ -1,7 +1,6 @@
 // Activation letters at the counter: drawing and printing one, and signing with one for a member without a phone.
-import { offer } from '../../act.js';
-import { KEY, ROLE, decodeBody, encodeBody, signedContent } from '../../calls.js';
-import { decode, encode, hex } from '../../codec.js';
+import { KEY, ROLE } from '../../calls.js';
+import { hex } from '../../codec.js';
 import { button, draft, write } from '../../controls.js';
 import { h } from '../../dom.js';
 import { t } from '../../i18n.js';
@@ -9,17 +8,10 @@ import { drawCode, formatCode, letterKey, readCode } from '../../letter.js';
 import { me } from '../../me.js';
 import { qrPicture } from '../../qr.js';
 import { Refused, call } from '../../rpc.js';
-import { meet } from '../../session.js';
-import { sha256 } from '../../sha256.js';
 import { weave } from '../../weave.js';
+import { actWithLetter } from '../counter/signing.js';
 import { banner } from '../parts.js';
 import { printDocument } from '../print.js';
-import { identity } from './profile.js';
-
-/** Nothing can be tried first, since a teller may not simulate in a member's name. */
-const COUNTER_GAS = 100_000;
-const LIFE_SECONDS = 480;
-const RESULT = 1;
 
 /** The policy "letter and teller together". @param {Uint8Array} key */
 export const letterPolicy = (key) => [
@@ -91,38 +83,21 @@ export const codeField = () => ({
   wrong: t(draft.code ? 'members.code.wrong' : 'members.code.needed'),
 });
 
-/** Make the last call the teller's, with the result of the call before it as its argument. */
-function passToTeller(body) {
-  const fields = decode(body);
-  const [payer, [, steps]] = [fields[3], fields[8]];
-  const [contract, method] = steps.pop();
-  steps.push([contract, method, 1 - payer, [[RESULT, steps.length - 1]]]);
-  return encode(fields);
-}
-
 /**
- * Offer a member's own calls, signed with their letter, for the teller's signature.
+ * The letter of a member who has typed their code.
  * @param {any} file the answer of staff_getMember
  * @param {string} code as `codeField` has read it
- * @param {any[]} calls
- * @param {any} slip as for `act`
- * @param {{paysCash?: boolean}} [options] the last call requests cash, which the teller pays at once
+ * @returns {Promise<import('../counter/signing.js').Letter>}
  */
-export async function actByLetter(file, code, calls, slip, { paysCash = false } = {}) {
+export async function openLetter(file, code) {
   write('code', '');
   const { key, sign } = letterKey(me.coop.chain, code);
-  await meet();
-  const { address, reveals } = await call('claim_prepare', { key: hex(key), member: file.member }).catch((problem) =>
+  const { reveals } = await call('claim_prepare', { key: hex(key), member: file.member }).catch((problem) =>
     Promise.reject(problem.slug === 'claim.dead' ? new Refused('members.otherLetter') : problem),
   );
-  const terms = { actor: address, others: [me.address], until: me.coop.time + LIFE_SECONDS, gas: COUNTER_GAS };
-  const plain = encodeBody({ calls: paysCash ? [...calls, ['assets.confirm_cash']] : calls, ...terms });
-  const body = paysCash ? passToTeller(plain) : plain;
-  const at = decodeBody(body).actors.indexOf(address);
-  offer(body, {
-    ...slip,
-    more: () => [identity(file), slip.more?.()],
-    signatures: [[at, key, 0, sign(sha256(signedContent(body)))]],
-    reveals: reveals ? [[at, letterPolicy(key)]] : [],
-  });
+  return { file, key, sign, unrevealed: reveals && letterPolicy(key) };
 }
+
+/** Offer a member's own calls for signing, as `actWithLetter` does. */
+export const actByLetter = async (file, code, calls, slip, options = {}) =>
+  actWithLetter(await openLetter(file, code), calls, slip, options);

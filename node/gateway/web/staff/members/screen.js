@@ -7,6 +7,7 @@ import { vault } from '../../keys.js';
 import { inCurrency, me } from '../../me.js';
 import { Refused, ask } from '../../rpc.js';
 import { describePeriod, loadStatement, periodForm, statementBody } from '../../statement/document.js';
+import { formsPanel, letterWarnings } from '../counter/file.js';
 import { banner, head, split, switcher } from '../parts.js';
 import { printDocument } from '../print.js';
 import { pendingItem } from '../till/pending.js';
@@ -38,10 +39,11 @@ async function loadFile(member, page, period) {
   });
   const { address, record } = found.file;
   const isEstate = page === 'details' && found.file.status === 'deceased' && holds('board');
-  const [{ documents, nomination, outside }, statement, secret] = await Promise.all([
+  const [{ documents, nomination, outside, letter }, statement, secret] = await Promise.all([
     ask({
       'documents?': page === 'details' && user.hasDirectory && ['directory_listDocuments', { account: address }],
       'nomination?': isEstate && ['settlement_nomination', { member }],
+      'letter?': isCounter && ['counter_getLetter', { address }],
       'outside?': isCounter && holds('desk') && ['payout_list', { address }],
     }),
     page === 'statement' && loadStatement(member, period),
@@ -50,7 +52,7 @@ async function loadFile(member, page, period) {
     loadPicture(record.details?.signature),
   ]);
   if (page === 'edit' && !draft.base) fillForm(record);
-  return { page, ...found, documents, nomination, outside, period: statement, hasSecret: Boolean(secret) };
+  return { page, ...found, documents, nomination, outside, letter, period: statement, hasSecret: Boolean(secret) };
 }
 
 /** @param {string[]} rest */
@@ -105,6 +107,7 @@ function counterPage(data) {
   const main = [
     file.admission && admissionPanel(file, hasSecret),
     accountsPanel(file),
+    formsPanel(file, data.letter),
     deposits.length > 0 &&
       h(
         'section.card',
@@ -125,6 +128,7 @@ function counterPage(data) {
     statusBanners(file),
     file.record.state === 'missing' && banner('warn', t('members.record.missing')),
     letterBanner(personOf(file)),
+    letterWarnings(file, data.letter),
     claim && activationBanner(file, claim),
     side ? split(main, side) : h('div.stack', main),
   ];

@@ -1,0 +1,118 @@
+"""A member without a phone borrows, names a nominee and votes at the counter."""
+
+from datetime import UTC, datetime
+
+import pytest
+
+from node.wallet.activation import derive_letter_key, format_code, letter_policy
+from tests.node.staffed_office import who
+from tests.protocol.contracts.controls.letters import serve
+from tests.protocol.contracts.controls.office import read_shillings
+from tests.protocol.founded import DAY, DOC, TERM, c
+from tests.protocol.ledger_world import Person
+from tests.web.staff.counter_steps import CODE, set_value, witness
+from tests.web.staff.inspection import inspect
+
+pytestmark = [pytest.mark.cluster, pytest.mark.slow]
+
+
+def leave_only_a_letter(coop):
+    """Give Tumaini, member 6, a letter in place of her key; returns its code and its signer."""
+    member, code = who("tumaini"), "23456789ABCDEFGHJKLM"
+    key = derive_letter_key(coop.genesis.name, code).public_key
+    coop.do(member, c("auth.set_policy", member, letter_policy(key)))
+    return format_code(coop.genesis.name, code), Person(key, member.address)
+
+
+def test_a_loan_has_a_printed_application_and_a_witnessed_agreement(office):
+    coop, (code, member) = office.coop, leave_only_a_letter(office.coop)
+    assert serve(coop, member, c("savings.open", member, 3, 5_000_00)).code == 0
+    manager, teller = office.laptop("manager"), office.laptop("teller", "members/6")
+    teller.click("Loans and guarantees")
+    teller.fill(CODE, code)
+    teller.click("Continue")
+    teller.see("You are serving Tumaini Wambiro")
+    inspect(teller, "counter-loan", ("en",))
+    teller.click("Apply")
+    for name, value in {"principal": "5000", "income": "600000", "purpose": "a cow"}.items():
+        set_value(teller, name, value)
+    teller.click("Continue")
+    teller.sign("Apply for 5,000.00")
+    application = teller.printed()
+    assert all(text in application for text in ("Loan application", "Tumaini Wambiro", "a cow"))
+    teller.click("View loan offer")
+    witness(teller, manager, "Accept the terms of loan 1", "Tumaini Wambiro")
+    teller.sign()
+    agreement = teller.printed()
+    assert all(
+        text in agreement for text in ("Loan agreement", "5,000.00", "Instalment", "Witness: Neema Mutwendo")
+    )
+    assert read_shillings(coop, member) == 9_950
+
+    teller.click("Nominees", "Add a nominee")
+    set_value(teller, "name", "Asha Wambiro")
+    set_value(teller, "share", "100")
+    teller.click("Continue", "Sign the list")
+    witness(teller, manager)
+    teller.sign()
+    assert "Asha Wambiro" in teller.printed() and coop.ask("settlement", "nomination", 6)
+    for screen in ("savings", "shares", "payroll", "charges", "decide", "other"):
+        teller.go(f"counter/member/{screen}")
+        teller.see("You are serving")
+    teller.click("End the visit", "Stop lost letter")
+    teller.sign("Stop the activation letter of Tumaini Wambiro")
+    teller.see("The activation letter was stopped")
+    teller.go("counter/member/loan")
+    teller.see("No member is being served")
+    assert "Wambiro" not in teller.stored()
+
+
+def test_one_transaction_carries_the_agenda_and_the_scrutineer_signs_at_the_desk(office):
+    coop, (code, _), proposer = office.coop, leave_only_a_letter(office.coop), who("rehema")
+    terms = (coop.types["election"], "A supervisor", DOC, "supervisors", 1, TERM, 1)
+    election = coop.do(proposer, c("voting.call_election", proposer, *terms))
+    coop.do(proposer, c("voting.stand", proposer, election))
+    coop.wait(6 * DAY)
+    motion = coop.do(proposer, c("voting.propose", proposer, coop.types["advisory"], "A new roof", DOC, b""))
+    coop.wait(DAY + 60)
+    desk = office.make_laptop()
+    office.town.gateway.service.site = office.town.gateway.service.site._replace(staff_browser_keys=True)
+    for handle in ("director", "teller"):
+        desk.open(f"{office.page}staff?{handle}#link/{office.address(handle)}")
+        desk.choose_browser_key(f"passphrase of the {handle}")
+        desk.click("Create the key")
+        office.add_key(handle, desk)
+        desk.sign_in(f"passphrase of the {handle}")
+    desk.go("counter/desk")
+    desk.fill("Name or member number of the voter", "Tumaini")
+    desk.keys("Enter")
+    desk.fill(CODE, code)
+    desk.click("Continue", "Rehema Cherupai (member 7)", "Yes")
+    inspect(desk, "ballot-desk", ("en",))
+    desk.click("Review ballots", "Eshe Tolobe", "Continue")
+    desk.see("needs a scrutineer")
+    desk.click("Back", "Eshe Tolobe", "Amani Cherupai (elected)", "Continue")
+    for button, handle in (("Sign here as Amani Cherupai (no. 1)", "director"), ("Confirm", "teller")):
+        desk.see("Vote “Yes” on “A new roof”", "Vote in “A supervisor”")
+        desk.click(button)
+        desk.fill("Passphrase", f"passphrase of the {handle}")
+        desk.click("Unlock")
+    desk.click("OK")
+    desk.see("Next voter")
+    for proposal in (election, motion):
+        assert [tuple(row) for row in coop.ask("controls", "ballot_desks", proposal, None)] == [
+            (coop.till.address, 1)
+        ]
+    desk.go(f"governance/votes/{motion}")
+    desk.see("Ballots taken at each desk Gatoni Tolobe 1")
+    desk.go("counter/meeting")
+    meeting, filing = (datetime.fromtimestamp(coop.time + days * DAY, UTC) for days in (30, 16))
+    set_value(desk, "meeting", f"{meeting:%Y-%m-%d}T20:00")
+    desk.see(f"Election {filing.day} {filing:%b}")
+
+
+def test_the_second_officer_of_a_count_sees_the_slips(office):
+    coop, (_, member) = office.coop, leave_only_a_letter(office.coop)
+    assert serve(coop, member, c("assets.transfer", member, who("rehema"), 1, 700_00, None)).code == 0
+    count, _ = coop.file(coop.till, (), c("assets.count_cash", coop.till, 1, 0, 0))
+    office.laptop("teller2", f"approvals/{count}").see("Slips to check", "Tumaini Wambiro", "700.00")

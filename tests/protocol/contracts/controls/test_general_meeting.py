@@ -31,7 +31,7 @@ def plan_dividend(coop, members):
     line = Line("dividend", Measure(Source.SHARES, 1, Sample.DAILY), 0, len(members) * 100_00)
     coop.checked(coop.directors[0], c("surplus.plan", 1, 2026, (to_value(line),), ()))
     payout, node = (
-        compute_payout((line,), 365, [{coop.number[one]: 5 for one in members}], {}, ()),
+        compute_payout((line,), 365, [{coop.number[one]: 365 * 2_500_00 for one in members}], {}, ()),
         person("node"),
     )
     sums = tuple(map(to_value, payout.summary.sums))

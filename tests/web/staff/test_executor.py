@@ -4,6 +4,8 @@ import pytest
 
 from tests.node.staffed_office import who
 from tests.protocol.founded import DAY, DOC, c
+from tests.web.staff.counter_steps import CODE, witness
+from tests.web.staff.test_counter import leave_only_a_letter
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
@@ -35,3 +37,26 @@ def test_from_the_home_screen_of_the_executors_phone(office, phone):
     device.click("Continue")
     device.sign("Pay 10,000.00 KES from the estate to Tumaini W.")
     assert coop.free(who("tumaini")) == before + 20
+
+
+def test_at_the_counter_with_the_executors_letter_and_a_witness(office):
+    coop = office.coop
+    code, executor = leave_only_a_letter(coop)
+    open_estate(coop, executor)
+    before = coop.free(who("subira"))
+    manager, teller = office.laptop("manager"), office.laptop("teller", "members/7/details")
+    teller.click("Settle the estate")
+    teller.fill(CODE, code)
+    teller.click("Continue")
+    witness(teller, manager)
+    teller.sign("Settle the estate of member 7")
+    teller.click("Pay an heir")
+    teller.fill("The heir’s member number", "5")
+    teller.keys("Enter")
+    teller.see("Subira Mutwendo no. 5")
+    teller.fill("Amount", "10,000")
+    teller.fill(CODE, code)
+    teller.click("Continue")
+    witness(teller, manager, "10,000.00")
+    teller.sign("Pay 10,000.00 KES from the estate")
+    assert coop.free(who("subira")) == before + 20

@@ -9,7 +9,7 @@ import { sign } from '../../keys.js';
 import { me } from '../../me.js';
 import { learnModules } from '../../methods/book.js';
 import { ask, call } from '../../rpc.js';
-import { describeSigned } from '../actions/describe.js';
+import { describeRequest, describeSigned } from '../actions/describe.js';
 import { loadPicture } from '../members/files.js';
 import { identity } from '../members/profile.js';
 import { panel } from '../parts.js';
@@ -31,7 +31,10 @@ async function loadItem({ tx, member, address }) {
   const { file } = await ask({ file: member && ['staff_getMember', { member, asset: me.asset }] });
   const { photo, signature } = file?.record.details ?? {};
   const [told] = await Promise.all([describeSigned(calls), loadPicture(photo), loadPicture(signature)]);
-  return { partial, file, told };
+  // An executor's payment, for example, is inside the program that the member proposes.
+  const proposed = calls.filter(({ name }) => name === 'multisig.propose');
+  const inner = await Promise.all(proposed.map(({ values }) => describeRequest(values.program)));
+  return { partial, file, told, inner };
 }
 
 export async function load() {
@@ -56,9 +59,10 @@ const itemPanel = (item) =>
     t('counter.transaction', { code: codeOf(item.partial[0]) }),
     null,
     item.file && identity(item.file),
-    item.told.calls.map((one) => [h('p.effect', one.say()), one.details()]),
+    [item.told, ...item.inner].flatMap(({ calls }) => calls).map((one) => [h('p.effect', one.say()), one.details()]),
     h('p', t('counter.witnessNote')),
     signButton(t('counter.signAsWitness'), () => witness(item)),
   );
 
-export const view = (items) => (items.length ? h('div.stack', items.map(itemPanel)) : h('p.empty', t('counter.nothingWaits')));
+export const view = (items) =>
+  items.length ? h('div.stack', items.map(itemPanel)) : h('p.empty', t('counter.nothingWaits'));

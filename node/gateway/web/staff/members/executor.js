@@ -1,14 +1,13 @@
 // An open estate at the counter: its executor signs the settlement and the payments with their own letter.
-import { amountField, askButton } from '../../controls.js';
+import { amountField, askButton, draft, write } from '../../controls.js';
 import { t } from '../../i18n.js';
 import { asExecutor, noteFailure, payCall, sayOfEstate, settleCall } from '../../leaving/estates.js';
 import { settlementLines } from '../../leaving/screen.js';
 import { me } from '../../me.js';
 import { plainAmount, price } from '../../money.js';
 import { hint } from '../../parts.js';
-import { findMember, memberField, nameAndNumber } from '../../payees.js';
 import { call } from '../../rpc.js';
-import { personText } from '../people.js';
+import { memberPicker, personText, pickedMember } from '../people.js';
 import { holds } from '../user.js';
 import { actByLetter, codeField } from './letters.js';
 
@@ -29,12 +28,18 @@ export function executorButtons(file, plan) {
   const amounts = () => plan.statements.map(settlementLines);
   const settle = ({ code }) =>
     signAsExecutor(file, code, settleCall(address, plan), { say: sayOfEstate('settle', { n: member }), more: amounts });
-  const pay = async ({ heir, amount, code }) => {
-    const found = await findMember(heir);
-    const say = sayOfEstate('pay', { sum: price(amount), who: nameAndNumber(found) });
-    await signAsExecutor(file, code, payCall(address, found.account, amount), { say });
+  const pay = ({ amount, code }) => {
+    const heir = pickedMember('heir');
+    if (!heir) return write('isChecked', true);
+    const say = sayOfEstate('pay', { sum: price(amount), who: personText(heir) });
+    return signAsExecutor(file, code, payCall(address, heir.address, amount), { say });
   };
-  const payFields = () => [memberField('heir', t('leaving.estate.heir')), amountField(), note(), codeField()];
+  const payFields = () => [
+    memberPicker({ name: 'heir', label: t('leaving.estate.heir'), wrong: draft.isChecked && t('members.choosePayee') }),
+    amountField(),
+    note(),
+    codeField(),
+  ];
   return [
     note(),
     holds('desk') && [

@@ -34,6 +34,7 @@ PARTS = (
     ".",
     "charges",
     "guarantees",
+    "officer",
     "importer",
     "leaving",
     "loans",

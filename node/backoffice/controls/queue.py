@@ -38,7 +38,7 @@ from protocol.contracts.lending.records import APPROVALS, get_loan
 from protocol.contracts.members.records import get_member
 from protocol.contracts.multisig import records as multisig
 from protocol.contracts.multisig.signers import find_rule, get_policy
-from protocol.contracts.restrictions import is_stopped
+from protocol.contracts.restrictions import has_unconfirmed_keys, is_stopped
 from protocol.contracts.stored import load_program
 from protocol.contracts.treasury import bookings, spending
 from protocol.contracts.treasury import records as treasury
@@ -157,6 +157,8 @@ def may_read_item(view: View, officers: Officers, item: Item, reader: Address) -
     """
     if item.source == PROGRAM:
         return is_involved(item, reader)
+    if has_unconfirmed_keys(view, reader):  # It may be a stranger, but a move must stay open to a veto.
+        return item.source == REQUEST and officers.is_elected(reader) and moves_officers(view, item.number)
     if is_stopped(view, reader):
         may_veto = item.source == REQUEST and reader in officers.list_holders(SUPERVISORS)
         may_veto |= (

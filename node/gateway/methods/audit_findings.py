@@ -47,7 +47,7 @@ from protocol.contracts.audit.records import (
 )
 from protocol.contracts.documents import VIEW_KEYS
 from protocol.contracts.policies import address_of_key, list_keys
-from protocol.contracts.restrictions import is_stopped
+from protocol.contracts.restrictions import has_unconfirmed_keys, is_stopped
 from protocol.crypto import SecretKey, sha256
 from protocol.params import QUERY_ITEMS_MAX
 from protocol.types import Address
@@ -124,7 +124,7 @@ async def list_findings(call: Call, params: FindingsParams) -> Findings:
     with call.view() as view:
         walk = FINDINGS.scan(view, start=FINDINGS.key(params.after) + b"\x00")
         rows = [(FINDINGS.parts(key)[0], row) for key, row in islice(walk, QUERY_ITEMS_MAX)]
-        is_overseer, roles = sees_all(call, view, own), auth.list_roles(view, own)
+        is_overseer, roles = sees_all(call, view, own), _list_roles(view, own)
     items = [write_finding(call, *one) for one in rows if is_overseer or is_party(one[1], own, roles)]
     return Findings(items, rows[-1][0] if len(rows) == QUERY_ITEMS_MAX else None)
 
@@ -221,7 +221,7 @@ def _find_folder(call: Call, finding: int) -> Path:
 
 def _find(call: Call, view: View, own: Address, number: int) -> Finding:
     row = FINDINGS.get(view, FINDINGS.key(number))
-    if row is None or not (is_party(row, own, auth.list_roles(view, own)) or sees_all(call, view, own)):
+    if row is None or not (is_party(row, own, _list_roles(view, own)) or sees_all(call, view, own)):
         raise RpcFailure("audit.no_finding", rule="audit.finding", limit="-", actual=number)
     return row
 
@@ -231,16 +231,20 @@ def is_party(row: Finding, own: Address, roles: tuple[str, ...]) -> bool:
     return row.raised_by == own or row.owner in roles
 
 
+def _list_roles(view: View, own: Address) -> tuple[str, ...]:
+    return () if has_unconfirmed_keys(view, own) else auth.list_roles(view, own)
+
+
 def reads_words(call: Call, view: View, row: Finding, own: Address) -> bool:
     """Return whether an account reads the texts of a finding: a party, a supervisor or an engaged auditor."""
-    roles = auth.list_roles(view, own)
+    roles = _list_roles(view, own)
     return is_party(row, own, roles) or SUPERVISORS in roles or bool(list_engagements(call, view, own))
 
 
 def sees_all(call: Call, view: View, own: Address) -> bool:
     """Return whether an account sees all findings: a supervisor, a director or an engaged auditor."""
     is_officer = auth.holds_role(view, own, SUPERVISORS) or is_on_board(call.facts.registry, view, own)
-    return is_officer or bool(list_engagements(call, view, own))
+    return (is_officer and not has_unconfirmed_keys(view, own)) or bool(list_engagements(call, view, own))
 
 
 def _list_recipients(call: Call, view: View, row: Finding) -> list[Address]:

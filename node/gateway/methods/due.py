@@ -38,6 +38,7 @@ from protocol.contracts.controls_rules import ControlsRules
 from protocol.contracts.directory.records import COUNTER
 from protocol.contracts.members.records import BOARD, find_by_account
 from protocol.contracts.registry.upgrades import get_versions
+from protocol.contracts.restrictions import has_unconfirmed_keys
 from protocol.types import Address
 from protocol.vm.view import View
 
@@ -249,7 +250,7 @@ def _make_list(
         matters += list_seizures(call, at, owner)
         if isinstance(params, Reader) and params.debits_above is not None:
             matters += list_debits(call.store, at, account, params.debits_above, params.debits_since)
-        if holds_role(at.view, account, BOARD):
+        if holds_role(at.view, account, BOARD) and not has_unconfirmed_keys(at.view, account):
             matters += [one.matter for one in list_limits(at, watches)]
         version = get_key_version(at.view, account)
     return DueList(

@@ -89,7 +89,7 @@ async def hand_over(call: Call, params: RequestParams) -> str:
             Proof(request.genesis_hash, "", request.signer, request.public_key, int(now) + 1), view, int(now)
         )
         is_own = request.accounts == (request.signer,)
-        if not (is_own or auth.holds_role(view, request.signer, auth.REGISTRAR)):
+        if not (is_own or auth.has_role(view, request.signer, auth.REGISTRAR)):
             raise RpcFailure("auth.role", rule="notify.registrar", limit=auth.REGISTRAR)
         for account in request.accounts:
             if not auth.is_open(view, account):
@@ -122,7 +122,7 @@ async def exchange(call: Call, params: ExchangeParams) -> list[HandedRequest]:
                 list(map(call.name, one.accounts)),
                 [get_key_version(view, account) for account in one.accounts],
                 to_hex(one.box),
-                auth.holds_role(view, one.signer, auth.REGISTRAR),
+                auth.has_role(view, one.signer, auth.REGISTRAR),
             )
             for one in relay.requests.values()
         ]

@@ -36,6 +36,7 @@ from protocol.contracts.ledger.accounts import ACCOUNT_BYTES, account_key
 from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.lending import records as lending
 from protocol.contracts.members.records import MEMBER, find_by_account
+from protocol.contracts.restrictions import has_unconfirmed_keys
 from protocol.contracts.savings import records as savings
 from protocol.contracts.treasury.general import GENERAL_CLASSES
 from protocol.contracts.treasury.queries import CASH
@@ -269,6 +270,8 @@ MEMBER_PERIOD: Final = AuditRule(MEMBER_FILE.text, _of_period)
 
 def list_engagements(call: Call, view: View, reader: Address) -> list[tuple[int, Terms]]:
     """List the engagements by which somebody reads at this moment."""
+    if has_unconfirmed_keys(view, reader):
+        return []
     return list_holding(call.facts.registry, view, reader, call.now())
 
 

@@ -26,7 +26,7 @@ export function lockKey() {
 }
 
 /** Somebody whose key this browser holds. Before the sign-in, it knows no names. */
-export function ownerName({ address, member }) {
+export function ownerName({ address, member = null }) {
   const byNumber = member ? t('memberNumber', { n: member }) : t('keys.account', { end: address.slice(-4) });
   return visit.names[address] ?? byNumber;
 }

@@ -42,7 +42,10 @@ const isSignedIn = () => Boolean(visit.proof && user.address);
 function findRoute() {
   const route = location.hash.slice(1);
   if (!isSignedIn()) return route.startsWith('link') ? route : 'sign-in';
-  if (isUnconfirmed()) return 'keys';
+  if (isUnconfirmed()) {
+    if (route !== 'keys') history.replaceState(null, '', '#keys'); // so that it stays open after going back
+    return 'keys';
+  }
   if (!listMenu().length) return 'no-office';
   return Object.hasOwn(MODULES, route.split('/')[0]) ? route : listMenu()[0];
 }

@@ -19,6 +19,7 @@ from tests.node.cli.member.founded_shell import StoredCoop, Town, found, key_of,
 from tests.node.cli.operator.test_board_signing import _KeptOpen
 from tests.protocol.founded import DAY, TERM, c
 from tests.protocol.ledger_world import person
+from tests.protocol.officer_keys import set_keys
 
 
 def write_card(name: str, purpose: str = BOARD) -> str:
@@ -154,7 +155,7 @@ def test_a_stopped_director_and_a_replaced_key_ratify_nothing(town, propose_rest
     coop, phone = town.coop, key_of("phone").public_key
     coop.checked(person("m0"), c("controls.stop", person("d0"), False))
     two_keys = (1, ((0, phone, 1), (0, key_of("laptop").public_key, 1)))
-    coop.do(person("d1"), c("auth.set_policy", person("d1"), two_keys))
+    set_keys(coop, person("d1"), two_keys)
     file = propose_restart(town)
     groups = list_ratifying(town, file, ("d0", "d1", "d2", "d3", "phone", "laptop", "m0"))
     assert groups == {("d2", "d3", "phone"), ("d2", "d3", "laptop")}

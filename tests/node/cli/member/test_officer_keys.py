@@ -6,11 +6,12 @@ import pytest
 
 from node.backoffice.founding.cards import Card, read_card
 from node.backoffice.founding.problems import FoundingRefused
+from node.common.failure import Failure, slug_of
 from node.common.toml_file import TomlFile
 from node.wallet.activation import compute_check_number
 from node.wallet.officer_codes import derive_spare_key, generate_spare_code
 from tests.node.cli.member.founded_shell import found, open_town
-from tests.protocol.founded import Founded
+from tests.protocol.founded import Founded, c
 from tests.protocol.ledger_world import person
 from tests.protocol.officer_keys import any_of, set_keys
 
@@ -102,6 +103,16 @@ def test_officers_who_used_an_old_client_are_told_and_go_back_or_are_confirmed(t
     for director in town.coop.directors[:2]:
         town.coop.approve(director, number)
     assert keys_of(town, "d4").is_confirmed
+
+
+def test_a_supervisor_with_unconfirmed_keys_reads_no_request(town):
+    supervisor, client = person("m0"), town.sign_in("m0")
+    number, _ = town.coop.file(person("d0"), [], c("controls.stop", town.coop.till, True))
+    assert client.call("controls_program", request=number)["value"]
+    town.coop.do(supervisor, c("auth.set_policy", supervisor, any_of(supervisor, BROWSER_KEY)))
+    with pytest.raises(Failure) as refused:
+        client.call("controls_program", request=number)
+    assert slug_of(refused.value) == "rpc.not_yours"
 
 
 def test_the_founding_confirms_the_spare_key_of_a_card(town, next_code, tmp_path, monkeypatch):

@@ -22,11 +22,12 @@ from node.devtools.localnet.demo_coop import COOP, DAY, NAMES, TERM
 from node.devtools.localnet.demo_genesis import demo_address, demo_key
 from node.devtools.localnet.scenarios import SCENARIOS
 from node.wallet.keyring import Keyring
+from protocol import codec, crypto
 from protocol.chain.receipt import decode_receipt
 from protocol.chain.validators import EngineKind
-from protocol.contracts.policies import compute_address
+from protocol.contracts.policies import compute_address, single_key_policy
 from tests.node.cli.member.member_shell import open_village
-from tests.protocol.calls import auth, make_call, members, treasury, voting
+from tests.protocol.calls import make_call, members, treasury, voting
 
 FOUNDERS, ELECTED = ("dan", "eve", "fay"), ("ada", "bo", "cy")
 
@@ -188,7 +189,11 @@ def test_a_restart_takes_a_majority_of_the_directors_of_the_last_state(office):
 def test_a_director_signs_a_restart_with_the_present_key_only(office):
     office.replace_founders()
     new = demo_key("phone")
-    office.do("ada", auth.rotate(demo_address("ada"), new.public_key))
+    change = make_call("controls.change_keys", demo_address("ada"), single_key_policy(new.public_key))
+    program = codec.encode((((change[0], 2),), (change,)))
+    number = office.do("ada", make_call("controls.request", program, False))
+    for name in ("bo", "cy"):
+        office.do(name, make_call("controls.approve", number, crypto.sha256(program)))
     record = office.sign_restart(office.propose_restart(office.founders), office.wallet("bo", "cy"))
     assert not office.accepts(restart_file.sign_restart(record, [demo_key("ada")]))
     assert office.accepts(office.sign_restart(record, office.wallet("phone")))

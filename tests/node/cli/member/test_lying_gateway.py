@@ -1,6 +1,7 @@
 """Whatever a gateway answers, `coop` refuses or does exactly what it showed."""
 
 import copy
+import shutil
 from functools import partial
 from pathlib import Path
 
@@ -124,12 +125,23 @@ JOBS = (
     batch,
     bank_file,
 )
+ASKED_BY_ALL = (
+    "approvals_listOfficers",
+    "auth_",
+    "chain_",
+    "node_",
+    "proof_getCurrencies",
+    "registry_",
+    "tx_",
+)
+"""All commands read these answers with the same code, so three jobs stand for the others."""
 
 
 def attempt(town, name, line, lie):
     """Return what a command shows, and the programs that it signs or the file that it writes."""
     done, file = [], Path("a.xml")
     file.unlink(missing_ok=True)
+    shutil.rmtree(town.folder / name / "outbox", ignore_errors=True)  # It has what earlier attempts signed.
     with lying(town, lie, done):
         _, text = town.run(name, f"--yes {line}")
     if file.exists():
@@ -158,9 +170,14 @@ def test_each_field_of_each_answer_is_changed_in_turn(town, job):
     _, honest = attempt(town, name, line, record)
     change, refused = partial(falsify, other_address=town.address("m5")), 0
     for method, answer in answers.items():
+        if method.startswith(ASKED_BY_ALL) and job not in (payment, pay_by_number, bank_file):
+            continue
         for path in list_fields(answer):
             text, done = attempt(town, name, line, changing(method, path, change))
-            assert not done or (done == honest and all(fact in text for fact in facts)), (method, path, text)
+            # Two methods confirm the same cash, and the command shows which of them it signs.
+            is_plain = text.startswith("assets.confirm_cash: hold 1\n")
+            shown = [((), (c("assets.confirm_cash", 1),))] if is_plain else honest
+            assert not done or (done == shown and all(fact in text for fact in facts)), (method, path, text)
             refused += not done
     assert refused and honest and attempt(town, name, line, record)[1] == honest
 

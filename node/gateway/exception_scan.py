@@ -149,6 +149,7 @@ class ExceptionScan:
         made = [*(list_calls(tx.program) if tx else ()), *[call for one in filings for call in one.calls]]
         with self._call.view() as view:
             calls = exceptions.list_effective_calls(view, made, events)
+            earlier = list(exceptions.list_item_signers(view, events))
             postings = list(self._list_own_postings(view, receipt))
         counted = self._counted.pop((receipt.height, receipt.index), [])
         duties = [*[act.duty for act in counted], *exceptions.list_judged_duties(events)]
@@ -156,7 +157,7 @@ class ExceptionScan:
         if not (duties or postings or any(map(exceptions.classify, events))):
             return None
         time, signers = self._call.time_ms_of(Height(receipt.height)) // 1_000, tx.actors if tx else ()
-        earlier = [who for one in filings for who in reversed(one.approves) if one.approves[who]]
+        earlier += [who for one in filings for who in reversed(one.approves) if one.approves[who]]
         approvers = tuple(who for who in dict.fromkeys(earlier) if who not in signers)
         duties = list(dict.fromkeys(duties))
         # An officer's private transaction may pay other members too, whom the report does not name.

@@ -42,7 +42,7 @@ def test_a_member_rejects_and_refutes_a_report_of_their_death(town, laptop):
     number, _ = coop.file(coop.registrar, (), report)
     member = let_in(town, laptop(), "m4")
     member.click(f"Request {number} reports that you have died. Reject it, or your account will be frozen")
-    member.see("the till limit", "cannot see relatives")
+    member.see("of till cash", "Two who keep the books", "no spare key", "cannot see relatives")
     member.click("I am alive")
     member.sign(f"You reject request {number}")
     assert coop.ask("controls", "request", number) is None
@@ -118,6 +118,7 @@ def test_a_member_reads_what_a_payment_was_for_and_asks_to_transfer_shares(town,
 
 def test_a_dormant_member_reactivates_the_account_and_a_teller_files_that_for_another(town, laptop):
     coop, member = town.coop, let_in(town, laptop(), "m4")
+    coop.review()  # The registrar has used up the admissions of one officer.
     letter = town.json("reg", "--yes teller enrol Nia letter.html")
     town.ok("reg", f"--yes call members attest_kyc {letter['member']} 1 30000 0x{'11' * 32} 0x{'33' * 32}")
     town.ok("till", f"--yes cash in {letter['address']} 3000 R-1")

@@ -79,6 +79,7 @@ _HEADINGS: Final = {
     for record in records
 }
 _IMPOSED: Final = (MemberStatus.SUSPENDED, MemberStatus.DECEASED, MemberStatus.EXPELLED)
+_PASSED: Final = (PaymentState.APPROVED, PaymentState.PAID)
 _DAILY_WORK: Final = (DutyKind.ROUTINE, DutyKind.CASH_IN)
 """Reported only if the gate has asked for a second officer."""
 _ONCE_UNJUDGED: Final = {
@@ -135,20 +136,28 @@ def list_declared_duties(
 ) -> list[int]:
     """List the duties of what one officer has done alone, given the result of `index_duties`."""
     found = [duties[call[:2]] for call in calls if isinstance(call, tuple) and call[:2] in duties]
-    found += [DutyKind.PAYMENT for _ in _list_paid(events)]
-    return found + [DutyKind.JOURNAL_ENTRY for _ in _list_posted(events)]
+    found += [DutyKind.PAYMENT for _ in _list_payments(events)]
+    return found + [DutyKind.JOURNAL_ENTRY for _ in _list_entries(events)]
 
 
 def list_effective_calls(view: View, calls: Sequence[Value], events: Sequence[Event]) -> tuple[Value, ...]:
-    """Leave out the calls that only file or approve, and add the payments and entries that were made."""
+    """Leave out the calls that only file or approve, and add the payments and entries that have passed."""
     plumbing = [(method.contract, method.id) for method in _OF_THE_QUEUE]
     found: list[Value] = [
         call for call in calls if isinstance(call, tuple) and call[0] and call[:2] not in plumbing
     ]
-    for row in [spending.get_payment(view, number) for number in _list_paid(events)]:
+    for row in [spending.get_payment(view, number) for number in _list_payments(events)]:
         found.append(spending.request.instruction(row.line, row.payee, row.amount, row.document))
-    found += [bookings.book.instruction(bookings.get_booking(view, n).entry) for n in _list_posted(events)]
+    found += [bookings.book.instruction(bookings.get_booking(view, n).entry) for n in _list_entries(events)]
     return tuple(found)
+
+
+def list_item_signers(view: View, events: Sequence[Event]) -> Iterator[Address]:
+    """List who requested and approved those payments and entries, which a job may post days later."""
+    for payment in [spending.get_payment(view, number) for number in _list_payments(events)]:
+        yield from (payment.requester, *payment.approvals)
+    for entry in [bookings.get_booking(view, number) for number in _list_entries(events)]:
+        yield from (entry.requester, *entry.approvals)
 
 
 def list_witnessed_calls(calls: Sequence[Value], events: Sequence[Event]) -> tuple[Value, ...]:
@@ -158,12 +167,12 @@ def list_witnessed_calls(calls: Sequence[Value], events: Sequence[Event]) -> tup
     return tuple(call for call in calls if isinstance(call, tuple) and call[:2] in methods)
 
 
-def _list_paid(events: Sequence[Event]) -> list[int]:
-    return [one.payment for one in spending.Decided.find_all(events) if one.state == PaymentState.PAID]
+def _list_payments(events: Sequence[Event]) -> list[int]:
+    return sorted({one.payment for one in spending.Decided.find_all(events) if one.state in _PASSED})
 
 
-def _list_posted(events: Sequence[Event]) -> list[int]:
-    return [one.booking for one in BookingTurned.find_all(events) if one.state == PaymentState.PAID]
+def _list_entries(events: Sequence[Event]) -> list[int]:
+    return sorted({one.booking for one in BookingTurned.find_all(events) if one.state in _PASSED})
 
 
 def list_effects(events: Sequence[Event]) -> list[Event]:

@@ -55,8 +55,8 @@ def test_the_founding_and_the_running_sacco_show_the_same_figures():
     planned = compute_losses(Amounts(1_000_00, 25_000_00, 50_000_00, 250_000_00, 500_000_00))
     assert in_shillings(planned) == in_shillings(read_losses(open_office())) == SACCO
     texts = read_texts(open_office())
-    assert texts["other"] == "none" and "10 false members" in texts["registrar"]
-    assert "any number of false members" in texts["registrar_second"]
+    assert texts["other"] == "none" and "10 fictitious members" in texts["registrar"]
+    assert "any number of fictitious members" in texts["registrar_second"]
     assert "estates and votes" in texts["teller_witness"] and "votes" not in texts["teller"]
 
 

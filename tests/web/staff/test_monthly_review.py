@@ -3,7 +3,9 @@
 import pytest
 
 from tests.protocol.contracts.controls.office import current_account, enter, sign
+from tests.protocol.founded import c
 from tests.web.staff.inspection import inspect
+from tests.web.staff.test_audit import override_a_rule
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
@@ -15,20 +17,24 @@ def test_three_signatures_clear_what_was_listed(office):
         entry = enter(coop, who("treasurer"), current_account(who("tumaini")), shillings)
         assert sign(coop, entry, who("treasurer2")) == [True]
 
+    coop.checked(who("director"), c("members.grant_role", who("subira"), "bookkeeper", 0))
     coop.review()
+    override_a_rule(office)
     pay(40_000)
     manager = office.laptop("manager", "dashboard")
     manager.see("Hold the monthly review")
-    manager.go("accounting/review")
-    manager.see("Acts in the sums", "Tumaini Wambiro", "Wema Zubasha", "40,000.00")
-    inspect(manager, "accounting-review")
-    manager.click("Sign the review")
-    manager.sign("Sign off everything", button="File for approval")
+    bookkeeper = office.laptop("subira", "accounting/review")
+    bookkeeper.see(
+        "Loan outside its product", "Acts in the sums", "Tumaini Wambiro", "Wema Zubasha", "40,000.00"
+    )
+    inspect(bookkeeper, "accounting-review")
+    bookkeeper.click("Sign the review")
+    bookkeeper.sign("Sign off everything", button="File for approval")
     pay(1_234)
-    for handle in ("treasurer", "supervisor"):
-        signer = office.laptop(handle, "approvals")
+    for signer in (manager, office.laptop("supervisor")):
+        signer.go("approvals/mine")
         signer.click("Read the list and sign")
-        signer.see("Signed by Neema Mutwendo", "Tumaini Wambiro", "40,000.00")
+        signer.see("Signed by Subira Mutwendo", "Tumaini Wambiro", "40,000.00")
         assert (
             signer.run("document.querySelector('main').innerText.split('Manual journal entry').length") == 2
         )

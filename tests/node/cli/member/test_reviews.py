@@ -139,6 +139,20 @@ def test_three_officers_read_one_list_and_clear_only_that(town: Town):
     assert pay(coop, 42_223) and not pay(coop, 1)
 
 
+def test_a_payment_that_runs_after_its_waiting_period_is_listed_with_its_directors(town: Town):
+    coop = town.coop
+    coop.review()
+    sign(coop, enter(coop, coop.directors[0], current_account(TREASURER), 600_000), *coop.directors[1:3])
+    coop.wait(3 * DAY)
+    review = town.json("m0", "controls review")
+    *_, approval, payment, posting = review["items"]
+    assert approval["counted"] and approval["program"] == payment["program"] is not None
+    assert (
+        list_counted(review) == [("payment", 600_000_00)] and posting["postings"][0]["amount"] == "60000000"
+    )
+    assert (payment["signers"], payment["approvers"]) == ([], [town.address(f"d{n}") for n in range(3)])
+
+
 def test_nobody_approves_a_review_of_another_list(town: Town, monkeypatch):
     coop = town.coop
     coop.review()

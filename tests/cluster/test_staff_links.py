@@ -16,7 +16,7 @@ pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 @pytest.mark.parametrize("scenario", SCENARIOS)
 def test_the_key_of_each_link_is_confirmed(scenario, tmp_path):
     home = tmp_path / "ln"
-    LocalNet.create(home, 1, own_port(), 0, {}, scenario=scenario)
+    LocalNet.create(home, 1, own_port(), 0, {}, scenario=scenario, has_directory=scenario == "village")
     try:
         coopd("localnet", "up", "--detach", home=home)
         links = json.loads(coopd("localnet", "staff", "--json", home=home).stdout)

@@ -71,6 +71,8 @@ def test_an_honest_book_is_imported_with_its_offices_and_both_sides_of_a_class(k
     assert import_part(coop, calls, totals, (NamedOffice(NEWCOMER.address, "board", TERM),)).code == 0
     coop.do(coop.members[-1], opening.finish.instruction(1))
     assert (coop.free(NEWCOMER), coop.offices(NEWCOMER)) == (1, ("board",))
+    keys = coop.ask("controls", "keys", NEWCOMER.address)
+    assert keys.is_confirmed and keys.confirmed.since
 
 
 @pytest.mark.parametrize(

@@ -187,10 +187,8 @@ class _Decision:
     def _is_resolution(self, signers: Sequence[Address]) -> bool:
         """Return whether some signatures pass the call as a resolution of the board."""
         act = self.act
-        if act.duty == DutyKind.KEY_CHANGE and len(set(signers)) < Step.THREE <= len(
-            self._list_checkers(Step.THREE)
-        ):
-            return False  # Two others compare the verification code, unless the co-op has no two others.
+        if act.duty == DutyKind.KEY_CHANGE and self._lacks_two_others(signers):
+            return False
         return act.countersigner is None and not self.officers.count_missing_votes(signers, act.parties)
 
     def _find_lack_of_operators(self, step: int) -> OperatorCount | None:
@@ -199,6 +197,14 @@ class _Decision:
             return None
         count = OperatorCount(self.ctx.view, self.officers, self.act, self._list_checkers(step), self.signers)
         return count if count.missing else None
+
+    def _lacks_two_others(self, signers: Sequence[Address]) -> bool:
+        """Return whether the co-op has two others to compare an officer's new keys, and they have not signed.
+
+        The founding account's signature is that of several people.
+        """
+        is_short = len(set(signers)) < Step.THREE <= len(self._list_checkers(Step.THREE))
+        return is_short and not any(map(self.officers.is_founding, signers))
 
     def _is_waived(self) -> bool:
         return self.officers.is_waived(self.maker, self.roles)

@@ -43,7 +43,7 @@ function findRoute() {
   const route = location.hash.slice(1);
   if (!isSignedIn()) return route.startsWith('link') ? route : 'sign-in';
   if (isUnconfirmed()) {
-    if (route !== 'keys') history.replaceState(null, '', '#keys'); // so that it stays open after going back
+    if (route !== 'keys') location.replace('#keys'); // so that it stays open after going back
     return 'keys';
   }
   if (!listMenu().length) return 'no-office';

@@ -8,6 +8,7 @@ from node.backoffice.founding.cards import Card, read_card
 from node.backoffice.founding.problems import FoundingRefused
 from node.common.failure import Failure, slug_of
 from node.common.toml_file import TomlFile
+from node.gateway.methods.staff.linking import OFFERS_MAX
 from node.wallet.activation import compute_check_number
 from node.wallet.officer_codes import derive_spare_key, generate_spare_code
 from tests.node.cli.member.founded_shell import found, open_town
@@ -60,6 +61,15 @@ def test_a_computer_is_added_by_its_code_and_works_once_two_others_approve(town)
     assert keys_of(town, "m1").policy is None
     approve(town, filed)
     assert keys_of(town, "m1").confirmed.policy == any_of(person("m1"), BROWSER_KEY)
+
+
+def test_the_oldest_offered_key_gives_way(town):
+    client, address = town.sign_in("m1"), town.address("m1")
+    keys = [BROWSER_KEY[:-1] + bytes([at]) for at in range(OFFERS_MAX + 1)]
+    for count, key in enumerate(keys, 1):
+        client.call("staff_offerKey", address=address, key=f"0x{key.hex()}")
+        first = client.call("staff_findOfferedKey", address=address, check=compute_check_number(keys[0]))
+        assert bool(first["key"]) == (count <= OFFERS_MAX)
 
 
 def test_a_spare_code_must_be_typed_back(town, next_code):

@@ -429,17 +429,16 @@ class Account(Reader):
         Raises:
             Refused, OutcomeUnknown: as `Prepared.submit`.
         """
-        state = fetch_account(self.context, self.address)
-        return self._send(self._add_signatures(partial, state), state.height)
+        height = fetch_account(self.context, self.address).height
+        return self._send(self.cosign(partial), height)
 
     def cosign(self, partial: SignedTransaction) -> SignedTransaction:
         """Add this account's signatures to a transaction that still needs others, without submitting it."""
-        return self._add_signatures(partial, fetch_account(self.context, self.address))
-
-    def _add_signatures(self, partial: SignedTransaction, state: AccountState) -> SignedTransaction:
         place = partial.tx.actors.index(self.address)
         signatures = (*partial.signatures, *self._sign(partial.id, place))
-        reveals = (*partial.reveals, *self._reveal(state, place))
+        reveals = partial.reveals
+        if self._policy is not None:
+            reveals += tuple(self._reveal(fetch_account(self.context, self.address), place))
         return assemble(partial.tx, self.context.genesis.compute_hash(), signatures, reveals)
 
     def _compose(

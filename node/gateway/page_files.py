@@ -44,6 +44,8 @@ _FETCHED_LATER: Final = (
     "profile/",
     "secret/",
     "statement/",
+    "prove.js",
+    "screens/explorer.js",
     "screens/link.js",
     "screens/loan.js",
     "screens/report.js",

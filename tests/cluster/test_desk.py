@@ -72,10 +72,24 @@ def test_a_letter_serves_at_the_counter_is_claimed_and_is_replaced(village, tmp_
     )
     assert refusal(office, "--as", "till", "teller", "audit").endswith("rpc.not_yours")
 
+    def activate(code, *words):
+        coop(
+            "--as",
+            "till",
+            "--yes",
+            "teller",
+            "activate",
+            *words,
+            "--witness",
+            "desk",
+            home=office,
+            typed=code,
+        )
+
     def claim(*words):
         check = json.loads(coop("--json", "claim", "--plain", *words, home=own).stdout)["check"]
         assert "51 号社员" in coop("--as", "till", "--lang", "zh", "teller", "activate", home=office).stdout
-        village.coop("till", "teller", "activate", check)
+        activate(words[0], check)
 
     coop("connect", village.page, home=own)
     assert refusal(own, "claim", letter["code"][1:]) == "claim.code"
@@ -92,7 +106,7 @@ def test_a_letter_serves_at_the_counter_is_claimed_and_is_replaced(village, tmp_
     assert refusal(office, "--as", "till", "teller", "activate", check, "--file", file) == "claim.file"
     sent.write_text(textwrap.fill(sent.read_text()), encoding="utf-16", newline="\r\n")
     assert not village.coop("till", "teller", "activate", check, "--file", sent, "--dry-run")["proven"]
-    village.coop("till", "teller", "activate", check, "--file", sent)
+    activate(letter["code"], check, "--file", str(sent))
     coop("--yes", "pay", at("mei"), "5", home=own)
     assert "450.00 CNY" in coop("me", home=own).stdout
     assert village.coop("dan", "teller", "audit") == []

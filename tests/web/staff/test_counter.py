@@ -87,7 +87,7 @@ def test_one_transaction_carries_the_agenda_and_the_scrutineer_signs_at_the_desk
     desk.fill("Name or member number of the voter", "Tumaini")
     desk.keys("Enter")
     desk.fill(CODE, code)
-    desk.click("Continue", "Rehema Cherupai (member 7)", "Yes")
+    desk.click("Continue", "Rehema Cherupai (member\xa07)", "Yes")
     inspect(desk, "ballot-desk", ("en",))
     desk.click("Review ballots", "Eshe Tolobe", "Continue")
     desk.see("needs a scrutineer")

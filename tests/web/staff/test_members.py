@@ -18,6 +18,7 @@ from tests.web.staff.counter_steps import (
     post,
     set_value,
     take_cash,
+    witness,
     write_portrait,
 )
 from tests.web.staff.inspection import inspect, take_printout
@@ -35,6 +36,8 @@ def fill_in(device, **fields):
 
 def onboard(office, portrait=None, number=NIA):
     """Register Nia and verify her identity; returns her activation code."""
+    if number == NIA:
+        office.coop.review()  # The first members have used up what one registrar may admit.
     registrar = office.laptop("registrar", "members")
     registrar.click("New member")
     fill_in(
@@ -97,7 +100,6 @@ def edit_at_the_same_time(office, registrar):
 
 def test_the_registrar_onboards_and_edits_a_person_whose_phone_a_teller_activates(office, phone, tmp_path):
     """Steps 2 to 5; P8 and P9."""
-    office.coop.review()  # The first members have used up what one registrar may admit.
     code, registrar = onboard(office, write_portrait(tmp_path / "nia.png")), office.laptop("registrar")
     inspect(registrar, "applicant")
     check_duplicates(registrar)
@@ -254,6 +256,7 @@ def test_a_member_with_a_letter_leaves_and_the_registrar_exports_and_erases_the_
     teller.click("Details", "Resign")
     teller.fill(CODE, code)
     teller.click("Continue")
+    witness(teller, office.laptop("teller2"))
     teller.sign("resigns from the co-op")
     teller.see("This member is leaving the co-op.")
     coop.wait(max(0, coop.ask("settlement", "plan", NIA).from_day - coop.today) * DAY)
@@ -262,6 +265,8 @@ def test_a_member_with_a_letter_leaves_and_the_registrar_exports_and_erases_the_
     teller.click("Settle the exit")
     teller.fill(CODE, code)
     teller.click("Continue")
+    office.laptop("teller2").reload()
+    witness(teller, office.laptop("teller2"))
     teller.sign("redeem the shares")
     while coop.ask("shares", "holdings", NIA, None):
         coop.wait(31 * DAY)

@@ -2,6 +2,7 @@
 import { act, trial } from '../act.js';
 import { amountField, askButton, signButton } from '../controls.js';
 import { h } from '../dom.js';
+import { holder } from '../holder.js';
 import { DAY, t } from '../i18n.js';
 import { me } from '../me.js';
 import { encodeProgram } from '../methods/programs.js';
@@ -50,7 +51,7 @@ async function offerCall(account, made, slip) {
 
 /** The estates of which the member is the executor, each with its plan until its membership has ended. */
 export async function loadEstates() {
-  const { items } = await call('member_getDue', { address: me.address });
+  const { items } = await call('member_getDue', { address: holder().address });
   const load = async ({ text, facts: about }) => ({
     ...about,
     text,

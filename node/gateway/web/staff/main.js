@@ -72,7 +72,8 @@ function content() {
 function build() {
   const entry = (name) => {
     const { badge, card } = extras[name] ?? {};
-    return { name, badge, card: card && guarded(() => MODULES[name].card(card)) };
+    // While a member is served, a button on a card would sign in that member's name.
+    return { name, badge, card: card && !visit.customer && guarded(() => MODULES[name].card(card)) };
   };
   return frame(isSignedIn() ? listMenu().map(entry) : null, shown.name, content());
 }

@@ -65,6 +65,7 @@ def test_only_the_member_and_a_registrar_may_ask_whether_an_account_is_dormant(t
 def test_at_the_counter_a_dormant_account_takes_a_second_officer(town):
     letter = town.json("reg", "--yes teller enrol Nia letter.html")
     code, coop = letter["code"].encode(), town.coop
+    coop.review()
     town.ok("reg", f"--yes call members attest_kyc {letter['member']} 1 30000 0x{'11' * 32} 0x{'33' * 32}")
     town.ok("till", f"--yes cash in {letter['address']} 3000 R-1")
     town.ok("till", "--yes teller call 'shares.buy 1 5'", code)

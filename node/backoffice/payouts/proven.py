@@ -9,7 +9,7 @@ from node.backoffice.payouts.work import is_signed_for
 from node.backoffice.payouts.writing import Ledger
 from node.client.context import Context
 from node.client.destinations import Destination, read_destinations
-from node.client.verify.records import ask_for_proofs, refuse_answer, verify_records
+from node.client.proven.records import ask_for_proofs, refuse_answer, verify_records
 from node.common.i18n.message import _
 from protocol.contracts.assets.records import get_asset
 from protocol.contracts.bank.payout_records import Payout, PayoutState, get_payout, get_payout_batch

@@ -19,7 +19,7 @@ from node.client.describe.officer_names import OfficerNames
 from node.client.filing import HELD_BACK
 from node.client.instructions import list_calls
 from node.client.json_values import from_hex
-from node.client.verify.items import check_name, make_checked_approval
+from node.client.proven.items import check_name, make_checked_approval
 from node.common.failure import Exit, Failure, slug_of
 from node.common.i18n.duties import say_duty
 from node.common.i18n.message import _, join_messages

@@ -73,7 +73,7 @@ def pay(
     note, payee, actor = parse_memo(memo), find_payee(who), open_actor()
     _check_expiry(expires, actor)
     if payee.member is not None:
-        from node.client.verify.records import check_currencies
+        from node.client.proven.records import check_currencies
 
         check_currencies(actor.signer.context, actor.words)
     asset = actor.words.usual_asset = choose_asset(actor.words.list_assets().values(), currency, amount)

@@ -49,7 +49,7 @@ def find_payee(who: str) -> Payee:
 
 
 def _look_up(who: str, no_contact: Failure) -> Payee:
-    from node.client.verify.payees import has_private_proofs, verify_payee  # Contacts do without these.
+    from node.client.proven.payees import has_private_proofs, verify_payee  # Contacts do without these.
 
     context = session.connect().context
     is_provable = has_private_proofs(context)
@@ -68,7 +68,7 @@ def _look_up(who: str, no_contact: Failure) -> Payee:
 def _say_caveat(who: str, member: int, *, is_proven: bool) -> str:
     from node.backoffice.directory.details import read_phone
     from node.backoffice.directory.search import read_member_number
-    from node.client.verify.records import refuse_answer
+    from node.client.proven.records import refuse_answer
 
     is_own_number = read_member_number(who) == member
     if not is_own_number and who.strip().isdigit() and not read_phone(who):

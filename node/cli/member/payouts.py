@@ -19,7 +19,7 @@ from node.cli.member.withdrawals import format_payout
 from node.client.approvals import make_request
 from node.client.arguments import pin_program
 from node.client.payouts import read_number
-from node.client.verify.records import check_currencies, refuse_answer
+from node.client.proven.records import check_currencies, refuse_answer
 from node.common.amounts import format_amount
 from node.common.failure import Exit, Failure
 from node.common.files import write_new

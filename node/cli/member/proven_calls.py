@@ -30,7 +30,7 @@ def describe_proven(actor: Actor, calls: tuple[Value, ...]) -> Iterator[str]:
     named = [name_call(call, actor.words.contracts) for call in calls]
     if not (approvals := [call for call in named if call is not None and call.name in _APPROVALS]):
         return
-    from node.client.verify.records import check_currencies  # Other calls do without the code of proofs.
+    from node.client.proven.records import check_currencies  # Other calls do without the code of proofs.
 
     check_currencies(actor.signer.context, actor.words)
     for call in approvals:
@@ -57,7 +57,7 @@ def _say_verified(item: str, amount: str, payee: Address | None) -> str:
 
 
 def _describe_item(actor: Actor, method: str, number: int) -> str:
-    from node.client.verify.items import fetch_content
+    from node.client.proven.items import fetch_content
 
     source, title = _ITEMS[method]
     content = fetch_content(actor.signer.context, source, number)
@@ -75,7 +75,7 @@ def _describe_item(actor: Actor, method: str, number: int) -> str:
 
 
 def _describe_cash(actor: Actor, number: int) -> str:
-    from node.client.verify.records import fetch_records
+    from node.client.proven.records import fetch_records
     from protocol.contracts.ledger.accounts import HOLDS, AccountName
     from protocol.contracts.ledger.chart import PostingCode
 
@@ -87,7 +87,7 @@ def _describe_cash(actor: Actor, number: int) -> str:
 
 
 def _describe_recovery(actor: Actor, account: Address) -> str:
-    from node.client.verify.records import fetch_records
+    from node.client.proven.records import fetch_records
     from node.wallet.activation import compute_check_number
     from protocol.contracts.policies import list_keys, read_policy
     from protocol.contracts.recovery import RECOVERIES

@@ -7,8 +7,8 @@ from typing import Annotated, Any, Final, TypeAlias
 import msgspec
 
 from node.client.json_values import parse_network_address
-from node.client.verify import items
-from node.client.verify.records import read_currencies
+from node.client.proven import items
+from node.client.proven.records import read_currencies
 from node.gateway.dispatch import Method, NoParams
 from node.gateway.method_access import Access, Log, Owner
 from node.gateway.methods.books import RecordProof, prove_record

@@ -4,6 +4,7 @@ import json
 
 import pytest
 
+from node.backoffice.payouts.checking import _SHOWN_CHARS_MAX, FILE_BYTES_MAX
 from node.client.destinations import Destination, write_destinations
 from node.client.directory_calls import read_calls
 from node.common.failure import Failure, slug_of
@@ -194,6 +195,8 @@ def test_a_second_officer_checks_the_file(town, tmp_path):
     heading, first, second = csv.splitlines()
     for harmless in (xml.replace("\n", "\r\n"), xml.replace("  ", ""), f"{heading}\n{second}\n\n{first}"):
         assert check(harmless)[0] == 0
+    full = xml + " " * (FILE_BYTES_MAX - len(xml.encode()))
+    assert (check(full)[0], check(full + " ")[0]) == (0, 2)
     for changed, cause in (
         (xml.replace(IBAN, "NO9386011117947"), 'RF87P0000001 IBAN, the file has "NO9386011117947"'),
         (xml.replace(">400.00<", ">400000.00<"), 'where the batch has "400.00"'),
@@ -201,6 +204,8 @@ def test_a_second_officer_checks_the_file(town, tmp_path):
         (xml.replace('"KES"', '"USD"'), "Ccy=USD"),
         (xml.replace("</PmtInf>", "<CdtTrfTxInf/></PmtInf>"), "<CdtTrfTxInf>"),
         (xml.replace(NUMBER, IBAN), "not one that the board has linked"),
+        (xml.replace("Amina ", "Amina\xa0"), r"Amina\xa0Otieno"),
+        (xml.replace(IBAN, "9" * (_SHOWN_CHARS_MAX + 1)), f'"{"9" * _SHOWN_CHARS_MAX}"'),
         (xml[:-30], "damaged"),
         (csv.replace("00112233", "112233"), "at line 3"),
         (csv + first, "at line 4"),

@@ -6,7 +6,7 @@ import pytest
 
 from protocol.contracts.controls import site_changes
 from protocol.contracts.controls.errors import ControlsError
-from protocol.contracts.controls.sites import SiteError
+from protocol.contracts.controls.sites import SITES_MAX, SiteError
 from protocol.contracts.lending.records import LoanStatus, get_loan
 from protocol.contracts.policies import address_of_key
 from protocol.errors import Code
@@ -247,3 +247,8 @@ def test_each_installed_officer_is_independent_and_one_without_a_site_is_not():
     assert coop.send(A, RESOLUTION, beside=(B,)).code == SIGNATURES
     assert send_from(coop, SOUTH, passkey_of(C), RESOLUTION, beside=(A,)).reason.limit == "installed"
     coop.do(A, RESOLUTION, beside=(C,))
+
+
+def test_the_list_of_sites_has_a_limit(coop):
+    coop.checked(A, *[c("controls.set_site", f"https://{n}.example", "East") for n in range(SITES_MAX - 2)])
+    assert coop.request(A, RESOLUTION).code == Code.LIMIT

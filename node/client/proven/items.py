@@ -11,8 +11,8 @@ from node.client.approvals import make_approval
 from node.client.context import Context
 from node.client.instructions import list_calls
 from node.client.json_values import from_hex
+from node.client.proven.records import fetch_records, refuse_answer
 from node.client.rpc import NOT_YOURS
-from node.client.verify.records import fetch_records, refuse_answer
 from node.common.failure import Failure, slug_of
 from node.common.i18n.message import _
 from protocol import crypto

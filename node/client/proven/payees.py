@@ -6,7 +6,7 @@ The proof is that of a row of the index by account, which holds nothing else abo
 from typing import Any
 
 from node.client.context import Context
-from node.client.verify.records import ask_for_proofs, refuse_answer, verify_records
+from node.client.proven.records import ask_for_proofs, refuse_answer, verify_records
 from node.common.i18n.message import _
 from protocol.contracts.assets.records import ASSETS
 from protocol.contracts.members.records import find_by_account

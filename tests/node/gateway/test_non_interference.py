@@ -182,6 +182,7 @@ def make_params(village: Village, tx_id: str) -> dict[str, dict[str, Any]]:
         "member_getPeriod": {"member": BO_MEMBER, "fromDay": "2000-01-01", "toDay": day.isoformat()},
         "member_getAccounts": {"members": [BO_MEMBER]},
         "notify_listDue": {"readers": [{"address": bo}]},
+        "payout_checkFile": {"batch": 1, "data": ""},
         "payroll_exportList": {"employer": 1, "month": 202703, "format": "csv"},
         "payroll_getPart": {"employer": 1, "month": 202703},
         "payroll_previewSchedule": {"employer": 1, "month": 202703, "file": to_hex(digest)},

@@ -47,6 +47,18 @@ def check_register(village, folder):
     assert "has no name" in shown()
 
 
+def activate(office, code, *words):
+    arguments = ("teller", "activate", *words, "--witness", "desk")
+    coop("--as", "till", "--yes", *arguments, home=office, typed=code)
+
+
+def take_cash(village, *words):
+    """Deposit cash for an applicant whose identity is not verified, which takes a second teller."""
+    village.coop("till", "cash", "in", *words)
+    (pending,) = village.ask("assets_waiting", address=at("till"), asset=1)["items"]
+    village.coop("desk", "cash", "confirm", pending["hold"])
+
+
 def test_a_letter_serves_at_the_counter_is_claimed_and_is_replaced(village, tmp_path):
     office, own, file = village.net.member_home, tmp_path / "own", tmp_path / "letter.html"
     assert village.coop("ren", "teller", "enrol", "Nia", file, "--dry-run")["ok"] and not file.exists()
@@ -56,7 +68,7 @@ def test_a_letter_serves_at_the_counter_is_claimed_and_is_replaced(village, tmp_
     assert refusal(office, "--as", "ren", "teller", "enrol", "Nia", file) == "desk.file"
     assert refusal(office, "--as", "till", "teller", "enrol", "Nia", tmp_path / "other") == "desk.draws_code"
 
-    village.coop("till", "cash", "in", letter["address"], 1_000, "R-1")
+    take_cash(village, letter["address"], 1_000, "R-1")
     for words in (
         ("call", "members.pay_fee", "shares.buy 1 5"),
         ("pay", "mei", "9", "--dry-run"),
@@ -72,24 +84,10 @@ def test_a_letter_serves_at_the_counter_is_claimed_and_is_replaced(village, tmp_
     )
     assert refusal(office, "--as", "till", "teller", "audit").endswith("rpc.not_yours")
 
-    def activate(code, *words):
-        coop(
-            "--as",
-            "till",
-            "--yes",
-            "teller",
-            "activate",
-            *words,
-            "--witness",
-            "desk",
-            home=office,
-            typed=code,
-        )
-
     def claim(*words):
         check = json.loads(coop("--json", "claim", "--plain", *words, home=own).stdout)["check"]
         assert "51 号社员" in coop("--as", "till", "--lang", "zh", "teller", "activate", home=office).stdout
-        activate(words[0], check)
+        activate(office, words[0], check)
 
     coop("connect", village.page, home=own)
     assert refusal(own, "claim", letter["code"][1:]) == "claim.code"
@@ -106,7 +104,7 @@ def test_a_letter_serves_at_the_counter_is_claimed_and_is_replaced(village, tmp_
     assert refusal(office, "--as", "till", "teller", "activate", check, "--file", file) == "claim.file"
     sent.write_text(textwrap.fill(sent.read_text()), encoding="utf-16", newline="\r\n")
     assert not village.coop("till", "teller", "activate", check, "--file", sent, "--dry-run")["proven"]
-    activate(letter["code"], check, "--file", str(sent))
+    activate(office, letter["code"], check, "--file", str(sent))
     coop("--yes", "pay", at("mei"), "5", home=own)
     assert "450.00 CNY" in coop("me", home=own).stdout
     assert village.coop("dan", "teller", "audit") == []
@@ -133,7 +131,7 @@ def test_a_group_joins_with_the_cards_of_its_key_holders_and_two_of_three_sign(v
         assert refusal(office, "--as", "ren", "teller", "enrol-group", "Weavers", *wrong) == "desk.holders"
     assert village.coop("ren", "teller", "enrol-group", "Weavers", *holders, "--dry-run")["ok"]
     group = village.coop("ren", "teller", "enrol-group", "Weavers", *holders)["address"]
-    village.coop("till", "cash", "in", group, 100, "R-2")
+    take_cash(village, group, 100, "R-2")
     before = village.balance("cy")
     ((pending, *_),) = village.coop("wema", "multisig", "propose", group, "assets.transfer cy CNY 7 -")[
         "results"

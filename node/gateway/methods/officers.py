@@ -305,8 +305,10 @@ async def list_served(call: Call, params: AuditParams) -> ServedPage:
             raise RpcFailure("rpc.not_yours", method="desk_listServed")
         accounts = {number: found.account for number in numbers if (found := find_member(view, number))}
     for number, account in accounts.items():
-        match list(Counter(_list_companions(call, account)).items()):
-            case [((officer,), times)]:
+        companions = list(_list_companions(call, account))
+        # Witnesses may have signed some of these transactions, but none was made without this officer.
+        for officer, times in Counter(actor for actors in companions for actor in actors).items():
+            if times == len(companions) and (officer,) in companions:
                 items.append(Served(number, call.name(account), call.name(officer), times))
         await asyncio.sleep(0)
     return ServedPage(items, numbers[-1] if numbers[-1] in accounts else None)

@@ -295,7 +295,7 @@ async def simulate_tx(call: Call, params: TrialParams) -> ReceiptForm:
 
 
 def simulate_after(
-    call: Call, height: int, signed: SignedTransaction, *, is_partly_signed: bool = False
+    call: Call, height: Height, signed: SignedTransaction, *, is_partly_signed: bool = False
 ) -> ReceiptForm:
     """Return the receipt that a transaction would have in the block after a height."""
     rules = rules_of(call.facts.genesis)

@@ -187,6 +187,17 @@ def make_params(village: Village, tx_id: str) -> dict[str, dict[str, Any]]:
         "payroll_getPart": {"employer": 1, "month": 202703},
         "payroll_previewSchedule": {"employer": 1, "month": 202703, "file": to_hex(digest)},
         "proof_get": {"key": to_hex(account_key(BO, Chart.FREE_BALANCE, 1))},
+        **make_staff_params(bo, day, digest),
+        "terms_getForm": {"form": "loan", "changes": "1"},
+        "terms_prepare": {"form": "loan", "changes": "1", "values": {"rate": "14 %"}},
+        "tx_get": {"id": tx_id},
+        "tx_getReceipt": {"id": tx_id},
+        "tx_simulate": {"tx": to_hex(payment.encode())},
+    }
+
+
+def make_staff_params(bo, day, digest):
+    return {
         "staff_getApproval": {"officer": bo, "item": f"loan-{APPLICATION}"},
         "staff_checkBatch": {"officer": bo, "name": "a.csv", "content": "", "reference": "a"},
         "staff_drawSample": {"engagement": 1, "secret": to_hex(digest)},
@@ -196,11 +207,6 @@ def make_params(village: Village, tx_id: str) -> dict[str, dict[str, Any]]:
         "staff_listAccess": {"day": day.isoformat(), "member": BO_MEMBER},
         "staff_listOverrides": {"fromDay": "2000-01-01", "toDay": day.isoformat()},
         "staff_previewPlan": {"year": day.year, "lines": []},
-        "terms_getForm": {"form": "loan", "changes": "1"},
-        "terms_prepare": {"form": "loan", "changes": "1", "values": {"rate": "14 %"}},
-        "tx_get": {"id": tx_id},
-        "tx_getReceipt": {"id": tx_id},
-        "tx_simulate": {"tx": to_hex(payment.encode())},
     }
 
 

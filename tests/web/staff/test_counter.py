@@ -49,6 +49,11 @@ def test_a_loan_has_a_printed_application_and_a_witnessed_agreement(office):
     )
     assert read_shillings(coop, member) == 9_950
 
+    teller.click("Ask to reschedule")
+    teller.fill("New number of instalments", 10)
+    teller.click("Continue")
+    teller.sign("10 instalments")
+    assert "Witness" not in teller.printed()
     teller.click("Nominees", "Add a nominee")
     set_value(teller, "name", "Asha Wambiro")
     set_value(teller, "share", "100")
@@ -65,6 +70,22 @@ def test_a_loan_has_a_printed_application_and_a_witnessed_agreement(office):
     teller.go("counter/member/loan")
     teller.see("No member is being served")
     assert "Wambiro" not in teller.stored()
+
+
+def test_a_guarantor_signs_a_printed_guarantee(office):
+    coop, (code, member), borrower = office.coop, leave_only_a_letter(office.coop), who("rehema")
+    assert serve(coop, member, c("savings.open", member, 3, 5_000_00)).code == 0
+    loan = coop.do(borrower, c("lending.apply", borrower, 2, 20_000_00, 12, 600_000_00, "a cow"))
+    coop.do(borrower, c("security.request_guarantee", borrower, loan, 6, 1_500_00))
+    teller = office.laptop("teller", "members/6")
+    teller.click("Loans and guarantees")
+    teller.fill(CODE, code)
+    teller.click("Continue", "Accept", "Continue")
+    witness(teller, office.laptop("teller2"), "Guarantee loan 1 with 1,500.00")
+    teller.click("Print for the member to read")
+    assert "Draft" in teller.printed()
+    teller.sign("Rehema Cherupai")
+    assert "Guarantee loan 1 with 1,500.00" in teller.printed()
 
 
 def test_one_transaction_carries_the_agenda_and_the_scrutineer_signs_at_the_desk(office):
@@ -92,12 +113,10 @@ def test_one_transaction_carries_the_agenda_and_the_scrutineer_signs_at_the_desk
     desk.click("Review ballots", "Eshe Tolobe", "Continue")
     desk.see("needs a scrutineer")
     desk.click("Back", "Eshe Tolobe", "Amani Cherupai (elected)", "Continue")
-    for button, handle in (("Sign here as Amani Cherupai (no. 1)", "director"), ("Confirm", "teller")):
-        desk.see("Vote “Yes” on “A new roof”", "Vote in “A supervisor”")
-        desk.click(button)
-        desk.fill("Passphrase", f"passphrase of the {handle}")
-        desk.click("Unlock")
-    desk.click("OK")
+    desk.click("Sign here as Amani Cherupai (no. 1)")
+    desk.fill("Passphrase", "passphrase of the director")
+    desk.click("Unlock")
+    desk.sign("Vote “Yes” on “A new roof”", "Vote in “A supervisor”")
     desk.see("Next voter")
     for proposal in (election, motion):
         assert [tuple(row) for row in coop.ask("controls", "ballot_desks", proposal, None)] == [

@@ -9,14 +9,17 @@ from node.backoffice.notifier.templates import Sender, write_letter
 from node.client import Failure
 from node.client.json_values import to_hex
 from node.client.rpc import RpcClient
+from node.gateway.methods.counter import WAITING_MAX
+from node.gateway.sign_in import COUNTER_SECONDS_MAX
 from node.wallet.activation import derive_letter_key, parse_code
 from node.wallet.subscription import Contact
 from protocol.chain.transaction import assemble, make_signature
+from protocol.contracts.controls.counter_records import RECENT_CALLS_MAX
 from protocol.contracts.letters import letter_policy
 from tests.node.cli.member.founded_shell import StoredCoop, key_of, open_town, sign_proof
-from tests.protocol.contracts.controls.letters import sign_at_counter
+from tests.protocol.contracts.controls.letters import give_letter, serve, sign_at_counter
 from tests.protocol.contracts.controls.office import read_shillings
-from tests.protocol.founded import c
+from tests.protocol.founded import DOC, c
 from tests.protocol.ledger_world import Person, person
 
 
@@ -46,10 +49,12 @@ def begin(town, line):
     return json.loads(text)["code"]
 
 
-def sign_in_at_counter(town, teller="till", account=None):
+def sign_in_at_counter(town, teller="till", account=None, seconds=COUNTER_SECONDS_MAX):
     def prove(host):
         genesis = town.chain.genesis_hash
-        letter = sign_proof(town.letter, genesis, host, account or town.nia.address)
+        letter = sign_proof(
+            town.letter, genesis, host, account or town.nia.address, town.coop.time_ms // 1_000 + seconds
+        )
         return (
             f"{letter}.{sign_proof(key_of(teller), genesis, host, person(teller).address)}"
             if teller
@@ -143,3 +148,47 @@ def test_the_gateway_takes_nothing_but_what_a_letter_has_signed_for_its_member(t
         for method in ("counter_simulate", "counter_share"):
             params = {"officer": town.address("till"), "tx": to_hex(signed.raw)}
             assert "counter.malformed" in read_refusal(town.sign_in("till"), method, **params)
+
+
+def test_a_sign_in_at_the_counter_is_short(town):
+    assert sign_in_at_counter(town).call("members_byAccount", account=town.account)["value"]["member"] == 7
+    longer = sign_in_at_counter(town, seconds=COUNTER_SECONDS_MAX + 1)
+    assert "signin.too_long" in read_refusal(longer, "member_getDue", address=town.account)
+
+
+def test_the_newest_debits_have_notices(town):
+    for shillings in range(1, RECENT_CALLS_MAX + 2):
+        assert (
+            serve(
+                town.coop, town.nia, c("assets.transfer", town.nia, person("m0"), 1, shillings * 100, None)
+            ).code
+            == 0
+        )
+    due = sign_in_at_counter(town).call("member_getDue", address=town.account)["items"]
+    amounts = {item["text"].split()[0] for item in due if item["kind"] == "counter"}
+    assert amounts == {f"{shillings}.00" for shillings in range(2, RECENT_CALLS_MAX + 2)}
+
+
+@pytest.mark.parametrize("others", [WAITING_MAX - 1, WAITING_MAX])
+def test_the_oldest_waiting_transaction_gives_way(town, others):
+    waiting, accounts = town.gateway.service.waiting.for_witnesses, [bytes([n]) * 20 for n in range(others)]
+    waiting.update(dict.fromkeys(accounts))
+    begin(town, "withdraw 30000 R-1 --witness 1")
+    assert list(waiting) == [*accounts, town.nia.address][-WAITING_MAX:]
+
+
+def test_a_witnessed_transaction_does_not_hide_that_one_teller_serves_a_member(town):
+    town.coop.elect("board", town.coop.directors)
+    for witnesses in ([], [person("d1")]):
+        assert serve(town.coop, town.nia, c("members.stay_active", town.nia), witnesses=witnesses).code == 0
+    (served,) = town.json("d0", "teller audit")
+    assert (served["member"], served["officer"], served["times"]) == (7, town.address("till"), 2)
+
+
+def test_a_result_shows_the_ballots_of_each_desk(town):
+    coop = town.coop
+    voter, proposer = give_letter(coop, person("m0")), person("m1")
+    motion = coop.do(proposer, c("voting.propose", proposer, coop.types["advisory"], "A new roof", DOC, b""))
+    assert serve(coop, voter, c("voting.vote", voter, motion, 1), witnesses=[person("d0")]).code == 0
+    assert "ballots taken at the desk of till: 1" in town.ok("till", f"vote show {motion}")
+    assert "ballots taken" not in town.ok("stranger", f"vote show {motion}")

@@ -102,8 +102,9 @@ function cast(items, values) {
 export function view(items) {
   const title = ({ one }) => h('h2', h('a', { href: `#decide/${one.proposal}` }, one.title));
   const fields = [...items.flatMap((item) => [title(item), ...listFields(item)]), hint(t('counter.ballot.note'))];
+  const submit = (values) => cast(items, values);
   return [
     h('h1', t('counter.form.ballot')),
-    h('section.card', items.length ? form(fields, t('counter.ballot.cast'), (values) => cast(items, values)) : hint(t('nothingOpen'))),
+    h('section.card', items.length ? form(fields, t('counter.ballot.cast'), submit) : hint(t('nothingOpen'))),
   ];
 }

@@ -28,14 +28,19 @@ export const letterWarnings = (file, letter) => [
       holds(...SCREENS.counter.offices) && letterButton(file, t('counter.restore'), 'controls.restore_letter', 'link'),
     ),
   letter?.replacedAt &&
-    banner('warn', t('counter.replaced', { time: date(letter.replacedAt, 'hour') }), letter.canStop && t('counter.stopIt')),
+    banner(
+      'warn',
+      t('counter.replaced', { time: date(letter.replacedAt, 'hour') }),
+      letter.canStop && t('counter.stopIt'),
+    ),
 ];
 
 /** @param {any} file @param {any} letter */
 export function formsPanel(file, letter) {
   if (!holds('desk') || hasLeft(file) || file.status === 'deceased' || letter?.stoppedAt) return null;
   const fields = () => [identity(file), codeField(), hint(t('members.code.note'))];
-  const open = (form) => askButton(t(`counter.form.${form}`), fields, ({ code }) => beginServing(file, code, form), 'second');
+  const open = (form) =>
+    askButton(t(`counter.form.${form}`), fields, ({ code }) => beginServing(file, code, form), 'second');
   return panel(
     t('counter.withLetter'),
     letter?.canStop && letterButton(file, t('counter.stop'), 'controls.stop_letter', 'link'),

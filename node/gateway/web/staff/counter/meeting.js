@@ -18,17 +18,20 @@ export async function load() {
   return { types: policies, calendar, open };
 }
 
-/** @param {number} local the end of voting on the co-op's clocks, in seconds */
+/** @param {any} data @param {number} local the end of voting on the co-op's clocks, in seconds */
 function filingTimes({ types, calendar }, local) {
   const day = Math.floor(local / DAY);
-  if (calendar.weekdays.includes((day + 3) % 7) || calendar.holidays.includes(day))
-    return banner('warn', t('counter.meeting.restDay'));
+  const isRestDay = calendar.weekdays.includes((day + 3) % 7) || calendar.holidays.includes(day);
   const line = ({ name, discussion, voting }) => {
     const time = local - me.coop.utcOffset - discussion - voting;
     return [capital(typeName(name)), time < me.coop.time ? t('counter.meeting.tooLate') : date(time, 'hour')];
   };
   const heads = [t('governance.type'), t('counter.meeting.fileAt')];
-  return [table(heads[1], heads, types.filter(({ sponsors }) => !sponsors).map(line)), hint(t('counter.meeting.note'))];
+  return [
+    isRestDay && banner('warn', t('counter.meeting.restDay')),
+    table(heads[1], heads, types.filter(({ sponsors }) => !sponsors).map(line)),
+    hint(t('counter.meeting.note')),
+  ];
 }
 
 export function view(data) {

@@ -48,7 +48,12 @@ export function printPaper(paper, isPosted) {
   printDocument({ title: t(`counter.paper.${kind}`), stamp, paper: kind === 'slip' ? receiptPaper() : 'a4' }, body);
 }
 
-/** Say that a transaction is done, and print its paper. @param {Paper} paper @param {any} outcome @param {() => any} [next] */
+/**
+ * Say that a transaction is done, and print its paper.
+ * @param {Paper} paper
+ * @param {any} outcome
+ * @param {() => any} [next]
+ */
 export function finishWithPaper(paper, outcome, next = closeSheet) {
   openSheet(t('done'), () => [
     paper.effects(true),

@@ -31,7 +31,13 @@ const RESULT = 1;
  * @property {string[]} [witnesses]
  */
 
-/** A transaction that only the letter has signed. @param {Letter} letter @param {any[]} calls @param {Options} options */
+/**
+ * A transaction that only the letter has signed.
+ * @param {Letter} letter
+ * @param {any[]} calls
+ * @param {Options} options
+ * @returns {[Uint8Array, any[], any[]]}
+ */
 function build({ file, key, sign, unrevealed }, calls, { paysCash = false, nonce = null, witnesses = [] }) {
   const isTellersGas = witnesses.length > 0 && !nonce;
   const plain = encodeBody({

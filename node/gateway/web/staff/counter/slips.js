@@ -28,5 +28,6 @@ export function slipsTable(slips) {
     price(amount, asset),
   ];
   const heads = [t('statement.date'), t('counter.member'), t('counter.slips.kind'), t('amount')];
-  return [h('h3', t('counter.slips')), hint(t('counter.slips.note')), table(t('counter.slips'), heads, slips.map(line))];
+  const title = t('counter.slips');
+  return [h('h3', title), hint(t('counter.slips.note')), table(title, heads, slips.map(line))];
 }

@@ -26,7 +26,7 @@ async function loadItem({ tx, member, address }) {
   const partial = decode(unhex(tx));
   if (decodeBody(partial[0]).calls.some(({ name }) => !name)) await learnModules();
   const { calls, payer } = decodeBody(partial[0]);
-  const isFit = ({ actor, name }) => actor !== me.address && (actor === address || TELLERS_PART.includes(name));
+  const isFit = (one) => one.actor !== me.address && (one.actor === address || TELLERS_PART.includes(one.name));
   if (payer === me.address || !calls.every(isFit)) return null;
   const { file } = await ask({ file: member && ['staff_getMember', { member, asset: me.asset }] });
   const { photo, signature } = file?.record.details ?? {};

@@ -102,7 +102,9 @@ export async function collectSignatures(unwitnessed, describe, confirm) {
     return [
       describe(),
       h('p', t('counter.witnessNote')),
-      listMissing(partial).map((one) => signButton(t('counter.signHere', { name: personText(one) }), () => signAs(one))),
+      listMissing(partial).map((address) =>
+        signButton(t('counter.signHere', { name: personText(address) }), () => signAs(address)),
+      ),
       hint(t('counter.signElsewhere', { code: codeOf(partial[0]) })),
     ];
   };

@@ -63,7 +63,7 @@ export const TEXTS = {
   'counter.meeting.tooLate': 'Too late for this meeting',
   'counter.meeting.note': 'File at that time or a little later. A proposal that is filed earlier closes earlier.',
   'counter.meeting.restDay':
-    'No vote ends on this day, because the co-op’s calendar makes it a day of rest. Plan for the next working day.',
+    'This is a day of rest. Members can vote at the meeting, but voting stays open until the next working day.',
   'counter.meeting.agenda': 'Open proposals',
   'counter.meeting.opens': 'Opens',
   'counter.slips': 'Slips to check',

@@ -60,7 +60,7 @@ export const TEXTS = {
   'counter.meeting.fileAt': '提出时间',
   'counter.meeting.tooLate': '已赶不上这次大会',
   'counter.meeting.note': '请在这个时间或稍后提出。提前提出的提案会提前截止。',
-  'counter.meeting.restDay': '这一天是本社的休息日，表决不会在当天截止。请按下一个工作日安排。',
+  'counter.meeting.restDay': '这一天是本社的休息日。社员可以在大会上投票，但表决到下一个工作日才截止。',
   'counter.meeting.agenda': '尚未截止的提案',
   'counter.meeting.opens': '开始',
   'counter.slips': '须核对的单据',

@@ -44,7 +44,6 @@ _FETCHED_LATER: Final = (
     "profile/",
     "secret/",
     "statement/",
-    "prove.js",
     "screens/explorer.js",
     "screens/link.js",
     "screens/loan.js",

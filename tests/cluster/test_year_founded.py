@@ -116,11 +116,11 @@ def test_the_first_year_is_closed_planned_voted_and_paid(tmp_path: Path) -> None
         coop.go_to("2027-01-11")
         assert "has ended but is not closed. Net result: 1,000.00 KES" in coop.coopd("year")
         assert "尚无年末或此后对账单证明的银行账户：1 个" in coop.coopd("year --lang zh", node=2)
-        coop.by_two_keys("year close 2026", 2, *BOARD)
+        coop.by_two_keys("year close 2026", 3, *BOARD)
         assert "Dividend 70.00, Refund 600.00; 330.00 is carried forward." in coop.coopd(
             f"year preview {plan}", node=2
         )
-        assert "未分配 330.00" in coop.by_two_keys(f"year plan {plan} --lang zh", 3, *reversed(BOARD))
+        assert "未分配 330.00" in coop.by_two_keys(f"year plan {plan} --lang zh", 4, *reversed(BOARD))
         wait_until(lambda: len(coop.ask("surplus_confirmations", plan=1)) == 3, "three lists")
         coop.settle()
         assert "coop surplus propose 1" in coop.coopd("year")

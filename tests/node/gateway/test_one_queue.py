@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.node.cli.member.founded_shell import StoredCoop, open_town
+from tests.node.cli.member.founded_shell import StoredCoop, found, open_town
 from tests.protocol.contracts.controls.office import current_account, enter, found_sacco, read_shillings
 from tests.protocol.founded import DAY, DOC, FORM, c
 from tests.protocol.ledger_world import person
@@ -12,10 +12,10 @@ DIRECTORS = [f"d{n}" for n in range(5)]
 
 
 def store_sacco(path, form=FORM):
-    def found(kind, members, board, offices, **said):
+    def world(kind, members, board, offices, **said):
         return StoredCoop(path, kind=kind, members=members, board=board, offices=offices, **said)
 
-    coop = found_sacco(13, form, found)
+    coop = found_sacco(13, form, world)
     coop.chain.store.close()
     return coop
 
@@ -177,3 +177,10 @@ def test_staff_file_the_closing_of_a_year_and_only_the_board_passes_it(town):
         assert coop.ask("treasury", "closed_year", 1, 2026) is None
         town.ok(name, f"--yes approvals approve {request}")
     assert coop.ask("treasury", "closed_year", 1, 2026) is not None
+
+
+def test_a_founder_prepares_an_entry_that_another_founder_approves(tmp_path, monkeypatch):
+    for town in open_town(found(tmp_path / "new", is_staffed=False), tmp_path, monkeypatch):
+        town.ok("d0", "--yes treasury journal 5020 2110 35000")
+        assert show(town, "d1", "journal-1")["actions"] == ["approve", "decline"]
+        assert "state paid" in town.ok("d1", "--yes treasury journal approve 1")

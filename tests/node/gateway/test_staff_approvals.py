@@ -3,6 +3,7 @@
 import pytest
 
 from node.backoffice.controls import trail
+from node.client.directory_calls import read_calls
 from node.client.json_values import from_hex
 from node.common.failure import Failure, slug_of
 from node.gateway.methods.staff import approvals
@@ -10,7 +11,7 @@ from node.wallet.activation import letter_policy
 from protocol import crypto
 from tests.node.cli.member.founded_shell import found, open_town
 from tests.node.loan_book import apply
-from tests.node.staffed_office import PEOPLE, found_office, who
+from tests.node.staffed_office import PEOPLE, enter_people, found_office, who
 from tests.planted_faults import planting
 from tests.protocol.founded import DAY, DOC, Founded, c
 from tests.protocol.ledger_world import person
@@ -222,3 +223,18 @@ def test_a_change_of_contact_details_waits_for_a_second_officer(town):
     (item,) = ask(town, "supervisor", "staff_listApprovals")["items"]
     assert approve(coop, "supervisor", item) == 0
     assert show(town, "supervisor", item["item"])["found"]["decision"]["outcome"] == "done"
+
+
+def test_the_bookkeeper_reads_a_voucher_but_no_note_about_a_member(town):
+    enter_people(town)
+    town.coop.checked(who("director"), c("members.grant_role", who("subira"), "bookkeeper", 0))
+
+    def file_and_read(**about):
+        note = town.sign_in("m7").call("directory_putNote", text="Rent", **about)
+        town.coop.do(who("treasurer"), *read_calls(note["calls"], town.gateway.service.facts.hrp))
+        return town.sign_in("m1").call("directory_getDocument", commitment=note["commitment"])
+
+    assert file_and_read()["text"] == "Rent"
+    with pytest.raises(Failure, match="directory_getDocument") as refused:
+        file_and_read(account=address(town, "tumaini"))
+    assert slug_of(refused.value) == "rpc.not_yours"

@@ -112,7 +112,7 @@ def test_p13_a_director_follows_a_link_to_old_and_new_values_on_a_phone_and_a_fa
     inspect(director, "approvals")
     director.go(f"approvals/{failing}")
     director.see("This would fail.")
-    assert buttons(director) == ["Approve anyway"]
+    assert buttons(director) == ["Approve anyway", "Vote against"]
     inspect(director, "approvals-failing", ("en",))
 
     director.resize(*PHONE)

@@ -45,7 +45,7 @@ def approve(office, name, item):
 
 
 def test_bills_an_accrual_an_allowance_a_cash_payment_and_a_count_take_two_signatures_each(office):
-    coop, till = office.coop, f"Till of Teller {office.address('till')[-4:].upper()}"
+    coop, till = office.coop, f"Till of Member service {office.address('till')[-4:].upper()}"
     coop.bring_cash(coop.till, coop.members[-1], 9_000_00)
     entries = [
         (TREASURER, amount, "Bank account", TREASURER2) for amount in ("800", "600", "3,400", "35,000")

@@ -196,7 +196,8 @@ def _make_coop(file: TomlFile, faults: list[Fault], kind: str | None, money: dic
 
 def _check_limits(plan: Plan, faults: list[Fault]) -> None:
     """Find limits that are out of order, and keys of earlier forms that would say the same again."""
-    for name, minor in plan.limits.items():
+    limits: dict[str, int | None] = {**plan.limits}  # None where a fault was found.
+    for name, minor in limits.items():
         if minor is not None and minor < (least := find_least(name, plan.limits)):
             why = _(
                 "{title} is {table!r}; expected {wanted}",

@@ -143,7 +143,9 @@ def test_what_two_treasurers_could_not_pass_is_completed_after_the_adoption(tmp_
         assert "the manager can suspend staff" in said and "the payment limit 50,000.00" in said
         newest = max(one["proposal"] for one in town.sign_in(MEMBER).call("gov_list", state="open")["items"])
         assert "the payment limit 50,000.00" in town.ok(MEMBER, f"vote show {newest}")
-        (changes,) = town.sign_in(MEMBER).call("gov_get", proposal=newest)["changes"]
+        voter = town.sign_in(MEMBER)
+        voter.call("controls_board")  # A client signs in only when a method asks for it.
+        (changes,) = voter.call("gov_get", proposal=newest)["changes"]
         assert "the payment limit 50,000.00 KES" in changes[-1]["en"]
         coop.do(person("d0"), c("voting.withdraw", person("d0"), newest))
         coop.adopt_newest()

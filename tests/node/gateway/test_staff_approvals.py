@@ -229,12 +229,17 @@ def test_the_bookkeeper_reads_a_voucher_but_no_note_about_a_member(town):
     enter_people(town)
     town.coop.checked(who("director"), c("members.grant_role", who("subira"), "bookkeeper", 0))
 
-    def file_and_read(**about):
+    def file_note(**about):
         note = town.sign_in("m7").call("directory_putNote", text="Rent", **about)
         town.coop.do(who("treasurer"), *read_calls(note["calls"], town.gateway.service.facts.hrp))
-        return town.sign_in("m1").call("directory_getDocument", commitment=note["commitment"])
+        return note["commitment"]
 
-    assert file_and_read()["text"] == "Rent"
-    with pytest.raises(Failure, match="directory_getDocument") as refused:
-        file_and_read(account=address(town, "tumaini"))
+    voucher, private, bookkeeper = (
+        file_note(),
+        file_note(account=address(town, "tumaini")),
+        town.sign_in("m1"),
+    )
+    assert bookkeeper.call("directory_getDocument", commitment=voucher)["text"] == "Rent"
+    with pytest.raises(Failure) as refused:
+        bookkeeper.call("directory_getDocument", commitment=private)
     assert slug_of(refused.value) == "rpc.not_yours"

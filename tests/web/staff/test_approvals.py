@@ -35,7 +35,7 @@ def test_a_large_deposit_waits_for_its_second_count_and_a_teller_cannot_approve_
     for device, offered in (
         (teller, ["Ask another officer to count"]),
         (second, ["Confirm the count"]),
-        (manager, []),
+        (manager, ["Confirm the count"]),
     ):
         device.see(title, "30,000.00 KES", "received by Gatoni Tolobe")
         assert buttons(device) == offered

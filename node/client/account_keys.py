@@ -2,10 +2,9 @@
 
 from typing import Any, Final
 
-from node.client.arguments import read_plain
 from node.client.errors import Refused, label_of_refusal
 from node.client.instructions import name_call
-from node.client.json_values import to_hex
+from node.client.json_values import read_plain, to_hex
 from node.client.known_contracts import BUILTIN_NAMES
 from node.client.profile import Profile
 from node.client.rpc import FIND_KEY, WRONG_KEY, RpcClient

@@ -17,7 +17,7 @@ import msgspec
 
 from node.client.describe.formatter import ValueFormatter
 from node.client.instructions import name_call
-from node.client.json_values import AMOUNT_NAMES, camel, from_hex, kind_value
+from node.client.json_values import AMOUNT_NAMES, camel, from_hex, kind_value, read_plain
 from node.client.known_contracts import INSTALLED, KnownContracts
 from node.client.plugin_enums import words_of
 from node.client.rpc import NOT_YOURS
@@ -409,15 +409,6 @@ def explain_kind(kind: Kind) -> Message:
             return _("yes or no", "kind of argument")
         case _:
             return verbatim(kind.name)
-
-
-def read_plain(value: Any) -> Value:
-    """Return a value of JSON as one of a program: lists become tuples, 0x-hex bytes."""
-    if isinstance(value, float | dict):
-        raise ValueError("a whole number")
-    if isinstance(value, list):
-        return tuple([read_plain(item) for item in value])
-    return from_hex(value) if isinstance(value, str) and value.startswith("0x") else value
 
 
 def _misfit(field: Field, kind: Kind, text: str, cause: str = "") -> Failure:

@@ -210,3 +210,12 @@ def camel(name: str) -> str:
     """Turn a name with underscores into camelCase, as JSON-RPC names are written."""
     first, *rest = name.split("_")
     return first + "".join(part[:1].upper() + part[1:] for part in rest)
+
+
+def read_plain(value: Any) -> Value:
+    """Return a value of JSON as one of a program: lists become tuples, 0x-hex bytes."""
+    if isinstance(value, float | dict):
+        raise ValueError("a whole number")
+    if isinstance(value, list):
+        return tuple([read_plain(item) for item in value])
+    return from_hex(value) if isinstance(value, str) and value.startswith("0x") else value

@@ -6,8 +6,8 @@ from dataclasses import dataclass, field
 from itertools import islice
 from typing import Any, Final, NamedTuple
 
-from node.backoffice.controls.standing import Standing
 from node.backoffice.reminders.reminder import SharedReminder
+from node.backoffice.reminders.standing import Standing
 from node.common.rpc_errors import RpcFailure
 from node.wallet.activation import Claim
 from protocol.chain.transaction import SignedTransaction

@@ -9,7 +9,9 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field, replace
 from typing import Final
 
-from node.backoffice.controls.standing import (
+from node.backoffice.reminders.officers import may_decide
+from node.backoffice.reminders.reminder import StateAtTime
+from node.backoffice.reminders.standing import (
     Standing,
     encode_call,
     judge_request,
@@ -19,8 +21,6 @@ from node.backoffice.controls.standing import (
     list_spending,
     read_sum,
 )
-from node.backoffice.reminders.officers import may_decide
-from node.backoffice.reminders.reminder import StateAtTime
 from node.client.instructions import list_calls
 from protocol.contracts import policies
 from protocol.contracts.acts import DutyKind

@@ -5,7 +5,9 @@ from dataclasses import replace
 from typing import Final, TypeAlias
 
 from node.backoffice.controls.queue import JOURNAL, LOAN, PAYMENT, PROGRAM, REQUEST, SOURCE_NUMBERS, Item
-from node.backoffice.controls.standing import (
+from node.backoffice.controls.worklist import get_pending
+from node.backoffice.reminders.reminder import StateAtTime
+from node.backoffice.reminders.standing import (
     Standing,
     encode_call,
     judge_request,
@@ -14,8 +16,6 @@ from node.backoffice.controls.standing import (
     rehearse_spending,
     run_program,
 )
-from node.backoffice.controls.worklist import get_pending
-from node.backoffice.reminders.reminder import StateAtTime
 from node.client.instructions import list_calls, name_call
 from protocol.codec import Value
 from protocol.contracts.controls.gate import Attempt

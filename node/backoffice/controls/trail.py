@@ -19,8 +19,8 @@ from node.backoffice.controls.queue import (
     Stake,
     name_item,
 )
-from node.backoffice.controls.standing import encode_call
 from node.backoffice.controls.worklist import APPROVING_CALLS, COUNT, RECOVERY
+from node.backoffice.reminders.standing import encode_call
 from node.client.instructions import NamedCall, list_calls, name_call
 from node.store.records import TxPlace
 from node.store.store import Store

@@ -16,9 +16,9 @@ from node.backoffice.controls.queue import (
     list_items,
     name_item,
 )
-from node.backoffice.controls.standing import encode_call, list_free
 from node.backoffice.reminders.cash import list_second_counters
 from node.backoffice.reminders.reminder import StateAtTime
+from node.backoffice.reminders.standing import encode_call, list_free
 from node.client.instructions import list_calls, name_call
 from protocol.codec import Value
 from protocol.contracts import policies, recovery

@@ -4,7 +4,6 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import islice
 from typing import Final
 
-from node.backoffice.controls.standing import judge_spending, list_spending, read_sum
 from node.backoffice.jobs.failed_proposals import list_failed_proposals
 from node.backoffice.jobs.stalled import NAMED_MAX, list_stalled, say_rest
 from node.backoffice.reminders.account import Owner
@@ -12,6 +11,7 @@ from node.backoffice.reminders.cash import list_pending_cash
 from node.backoffice.reminders.officer_keys import list_unconfirmed_keys
 from node.backoffice.reminders.reminder import OPERATORS, Reminder, SharedReminder, StateAtTime
 from node.backoffice.reminders.requests import NEEDS_RETRY, list_recoveries, list_requests
+from node.backoffice.reminders.standing import judge_spending, list_spending, read_sum
 from node.backoffice.reminders.votes import list_votes
 from node.backoffice.risk.descriptions import describe_alarm
 from node.backoffice.risk.limits import Watch

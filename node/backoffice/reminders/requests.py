@@ -4,8 +4,8 @@ from collections.abc import Iterator
 from dataclasses import replace
 from typing import Final
 
-from node.backoffice.controls.standing import judge_request, list_own_requests
 from node.backoffice.reminders.reminder import Reminder, SharedReminder, StateAtTime
+from node.backoffice.reminders.standing import judge_request, list_own_requests
 from node.common.i18n.duties import say_duty
 from node.common.i18n.message import Message, _
 from node.wallet.activation import list_letter_keys

@@ -11,8 +11,7 @@ from node.cli.member.actor import Actor, open_actor
 from node.cli.member.member_session import session, tr
 from node.cli.spare_code import make_spare_key
 from node.client.account_keys import list_policy_keys, not_opened, record_new_keys
-from node.client.arguments import read_plain
-from node.client.json_values import from_hex, to_hex
+from node.client.json_values import from_hex, read_plain, to_hex
 from node.client.officer_keys import fetch_officer_keys, find_officer
 from node.client.rpc import WRONG_KEY
 from node.common.failure import Exit, Failure, slug_of

@@ -2,7 +2,6 @@
 
 from typing import Any
 
-from node.client.arguments import read_plain
 from node.client.describe.formatter import ValueFormatter
 from node.client.describe.officer_names import OfficerNames
 from node.client.describe.validators import explain_change
@@ -13,6 +12,7 @@ from node.client.founders import (
     read_founder_names,
     read_signers,
 )
+from node.client.json_values import read_plain
 from node.client.lookups import try_asking
 from node.common.i18n.message import Message, _, join_messages, verbatim
 from node.common.i18n.shared_messages import TWO_SENTENCES

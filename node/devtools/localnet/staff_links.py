@@ -8,8 +8,7 @@ from typing import Final, NamedTuple
 from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat, PublicFormat
 
-from node.client.arguments import read_plain
-from node.client.json_values import to_hex
+from node.client.json_values import read_plain, to_hex
 from node.client.officer_keys import fetch_officer_keys
 from node.client.rpc import RpcClient
 from node.client.transactions import build_transaction, read_clock, send

@@ -6,7 +6,7 @@ from typing import Annotated, Any, Final
 import msgspec
 
 from node.backoffice.controls.queue import Item, Stake, find_named, list_items, select_items
-from node.backoffice.controls.standing import Standing
+from node.backoffice.reminders.standing import Standing
 from node.client.json_values import parse_network_address, to_hex
 from node.gateway.dispatch import Method, NoParams
 from node.gateway.methods.due import open_moment

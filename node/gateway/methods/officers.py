@@ -8,9 +8,9 @@ from typing import Annotated, Any, Final
 
 import msgspec
 
-from node.backoffice.controls.standing import judge_spending
 from node.backoffice.directory.details import shorten_name
 from node.backoffice.reminders.officers import may_decide
+from node.backoffice.reminders.standing import judge_spending
 from node.client.json_values import parse_network_address, record_json, to_hex
 from node.common.rpc_errors import RpcFailure
 from node.gateway.dispatch import Method

@@ -22,7 +22,7 @@ from protocol.contracts.controls.records import LIMITS
 from protocol.contracts.controls.roles import CASHIER, LOAN_OFFICER, SECOND_OFFICERS, SUPERVISORS
 from protocol.contracts.controls_rules import ControlsRules
 from protocol.contracts.lending.product_records import PRODUCTS, get_product
-from protocol.contracts.members.records import HEIGHT_LAST
+from protocol.contracts.members.records import BOARD, HEIGHT_LAST
 from protocol.contracts.members.status import count_eligible
 from protocol.contracts.treasury.records import TREASURER
 from protocol.vm.view import View
@@ -74,6 +74,15 @@ class Duty:
     def get_multiple(self, step: int) -> int:
         """Return how many times the limit of a step each signer may pass."""
         return self.joint_multiple if self.joint_multiple and step > Step.ONE else self.signer_multiple
+
+    def list_roles(self, named: tuple[str, ...]) -> tuple[str, ...]:
+        """List the roles that may countersign an act, given those that the act itself names.
+
+        A second signature for which no staff are named is a director's, as for an estate or a share transfer.
+        """
+        if self.number == DutyKind.REVIEW and all(role == BOARD for role in named):
+            return tuple(dict.fromkeys(named))
+        return tuple(dict.fromkeys((*self.checkers, *named)))
 
     @property
     def name(self) -> str:

@@ -132,7 +132,7 @@ class _Decision:
         self.sums, self.steps = sums, steps
         self.waits_alone = duty.waits_alone
         self.officers = Officers(ctx.view)
-        self.roles = tuple(dict.fromkeys((*duty.checkers, *act.checkers)))
+        self.roles = duty.list_roles(act.checkers)
         others = self.officers.list_checkers(self.roles) if act.countersigner is None else [act.countersigner]
         self.checkers = [*((maker,) if act.makers is None else act.makers), *others]
         given = [

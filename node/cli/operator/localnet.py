@@ -64,7 +64,7 @@ def up(
     scenario: Literal["village", "plain"] = "village",
     directory: Annotated[bool, Parameter(negative="--no-directory")] = True,
     founded: str = "",
-    form: Literal[1, 2] = 2,
+    form: Literal[1, 2, 3] = 3,
 ) -> None:
     """Start the cluster, creating it on first use. Ctrl-C stops it.
 

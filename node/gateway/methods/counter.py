@@ -32,7 +32,7 @@ WAITING_MAX: Final = 100
 """Transactions that wait for witnesses. The oldest gives way to a new one."""
 
 
-class CounterParams(OfficerParams):
+class CounterTransactionParams(OfficerParams):
     """A transaction that a member's letter has signed, and that names the officer as an actor."""
 
     tx: Hex
@@ -103,7 +103,7 @@ class CounterSlips(Form):
     items: list[CounterSlip]
 
 
-async def simulate(call: Call, params: CounterParams) -> CounterSimulation:
+async def simulate(call: Call, params: CounterTransactionParams) -> CounterSimulation:
     """Simulate a transaction. The letter's signature is the member's consent to what the receipt shows."""
     with call.view() as view:
         signed, member, teller = _read_signed(call, view, params)
@@ -113,7 +113,7 @@ async def simulate(call: Call, params: CounterParams) -> CounterSimulation:
     return CounterSimulation(simulate_after(call, call.height, signed, is_partly_signed=True), witnesses)
 
 
-async def share(call: Call, params: CounterParams) -> SharedTransaction:
+async def share(call: Call, params: CounterTransactionParams) -> SharedTransaction:
     """Keep a member's newest transaction for its witnesses, and return it with all signatures so far."""
     with call.view() as view:
         signed, member, _ = _read_signed(call, view, params)
@@ -170,7 +170,9 @@ async def list_slips(call: Call, params: SlipsParams) -> CounterSlips:
     return CounterSlips(items)
 
 
-def _read_signed(call: Call, view: View, params: CounterParams) -> tuple[SignedTransaction, Address, Address]:
+def _read_signed(
+    call: Call, view: View, params: CounterTransactionParams
+) -> tuple[SignedTransaction, Address, Address]:
     """Return a partly signed transaction with its member and the calling officer.
 
     Raises:
@@ -200,7 +202,7 @@ _AS_WITNESS: Final = Access(offices=WITNESSES, names_officer=True, log=Log.NEVER
 METHODS: tuple[Method[Any], ...] = (
     Method(
         "counter_simulate",
-        CounterParams,
+        CounterTransactionParams,
         CounterSimulation,
         "The receipt that a counter transaction would have, and who could witness it.",
         simulate,
@@ -209,7 +211,7 @@ METHODS: tuple[Method[Any], ...] = (
     ),
     Method(
         "counter_share",
-        CounterParams,
+        CounterTransactionParams,
         SharedTransaction,
         "Hand a counter transaction to its witnesses, or add a signature to it.",
         share,

@@ -112,7 +112,7 @@ class TillHolder(Form):
     asset: int
 
 
-class StaffPerson(Form):
+class PersonWithOffices(Form):
     """A person with the offices of all their accounts, tills and custody included."""
 
     address: str
@@ -129,7 +129,7 @@ class StaffList(Form):
     offices: list[HeldOffice]
     tellers: list[TillHolder]
     custodians: list[TillHolder]
-    people: list[StaffPerson]
+    people: list[PersonWithOffices]
     closed_tills: list[TillHolder]
     can_link: bool
 
@@ -258,7 +258,10 @@ async def list_staff(call: Call, params: NoParams) -> StaffList:
             [one for own in people.values() for one in own if one.role not in (CASHIER, CUSTODIAN)],
             tellers,
             [TillHolder(call.name(bank), asset) for asset, bank in banks],
-            [StaffPerson(call.name(one), find_by_account(view, one), own) for one, own in people.items()],
+            [
+                PersonWithOffices(call.name(one), find_by_account(view, one), own)
+                for one, own in people.items()
+            ],
             closed,
             officers.rules.staff_memberships,
         )

@@ -82,7 +82,7 @@ def world(versions):
 
 @VERSIONS
 def test_a_fault_in_any_method_refuses_its_transaction_alone(world, versions, monkeypatch):
-    monkeypatch.setattr(context, "_check_capability", lambda *_: None)
+    monkeypatch.setattr(context, "check_capability", lambda *_: None)
     if versions is CURRENT:
         world.upgrade("controls")
     assert world.running is REGISTRY.at(NEWEST if versions is CURRENT else ())
@@ -199,7 +199,7 @@ def assert_quarantined(world, execution, job):
 
 @VERSIONS
 def test_a_fault_in_any_job_of_a_contract_quarantines_it(world, versions, monkeypatch):
-    monkeypatch.setattr(context, "_check_capability", lambda *_: None)
+    monkeypatch.setattr(context, "check_capability", lambda *_: None)
     if versions is CURRENT:
         world.upgrade("controls")
     scheduled = [

@@ -188,8 +188,8 @@ def adopt_controls(coop: StoredCoop, home: str, make_block: Callable[[], object]
 
     validators = len(coop.client.call("chain_getMigration")["epoch"]["validators"])
     wait_until(is_warned, "the node warns", 0.25)
-    assert "coopd contract decide 52 1" in coop.run(f"coopd --home {home} contract upgrades")
-    coop.run(f"coopd --home {home} --yes contract decide 52 1")
+    assert "coopd contract decide 52 2" in coop.run(f"coopd --home {home} contract upgrades")
+    coop.run(f"coopd --home {home} --yes contract decide 52 2")
     wait_until(is_installed, "every node has said by itself that it has the contract", 0.25)
 
     def is_adopted() -> bool:

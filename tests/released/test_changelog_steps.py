@@ -43,10 +43,10 @@ def type_(stage, who, command):
 
 
 def assert_the_board_cannot_void_a_vote(stage):
-    """Take the step that the changelog of 5fc1b821 gave, and then follow the advice of the refusal."""
+    """Have the board decide what the members are voting on, and then follow the advice of the refusal."""
     type_(stage, "wema", "coop --as wema --yes upgrades propose")
     for who, command in (
-        ("north", "coopd --yes contract decide 52 1"),
+        ("north", "coopd --yes contract decide 52 2"),
         ("wema", "coop --as board --yes network upgrade"),
     ):
         code, output = stage.type(who, command)

@@ -14,6 +14,8 @@ from node.devtools.localnet.demo_genesis import demo_address, demo_key
 from node.store.executor import Executor
 from node.store.store import Store
 from protocol.builtins import NEWEST, REGISTRY
+from protocol.contracts import auth
+from protocol.contracts.controls.officers import Officers
 from protocol.contracts.lending.queries import query_rows, query_state
 from protocol.contracts.lending.records import LOANS, LoanStatus
 from protocol.contracts.policies import address_of_key
@@ -27,7 +29,6 @@ from tests.protocol.ledger_world import MemoryState, Person
 from tests.released.stored_books import ARCHIVES, DAILY_WORK, MOVED_IN, UPGRADED, list_nodes, name_of, unpack
 
 VOTERS = [Person(demo_key(name).public_key, demo_address(name)) for name in NAMES[:10]]
-UP_TO_DATE = [DAILY_WORK, UPGRADED]
 
 
 class Continued(Founded):
@@ -101,6 +102,13 @@ def resolve(coop, node, calls):
         coop.ok(coop.sign(body, (0, key), reveals=reveals))
 
 
+def resolve_by_founders(coop, calls):
+    (account,) = Officers(view := View(coop.state)).founding
+    keys = [leaf.key for leaf in auth.find_policy(view, account.address).leaves]
+    maker, *others = [Person(key, address_of_key(key)) for key in keys]
+    assert coop.file(maker, others, *[acted_by(0, call) for call in calls], as_founding_board=True)[1] == 0
+
+
 def install(coop, versions):
     for validator in coop.epoch.validators:
         node = Person(validator.node_key, address_of_key(validator.node_key))
@@ -122,15 +130,7 @@ def list_running(coop):
     return [LOANS.parts(key)[0] for key, loan in rows if loan.status == LoanStatus.ACTIVE]
 
 
-@pytest.mark.parametrize("archive", UP_TO_DATE, ids=name_of)
-def test_a_co_op_of_the_last_release_has_a_running_loan_and_nothing_to_adopt(archive, tmp_path):
-    unpack(archive, tmp_path / "stored", own_port())
-    coop = Continued(tmp_path / "stored" / "node")
-    assert list_running(coop)
-    assert coop.list_newer() == [], "remove it from UP_TO_DATE, and let it adopt them in the next test"
-
-
-@pytest.mark.parametrize("archive", [one for one in ARCHIVES if one not in UP_TO_DATE], ids=name_of)
+@pytest.mark.parametrize("archive", ARCHIVES, ids=name_of)
 def test_a_stored_co_op_takes_the_newest_versions_and_its_loans_keep_their_schedules(archive, tmp_path):
     unpack(archive, tmp_path / "stored", own_port())
     node = list_nodes(tmp_path / "stored")[0]
@@ -141,6 +141,8 @@ def test_a_stored_co_op_takes_the_newest_versions_and_its_loans_keep_their_sched
     calls = [make_upgrade(one) for one in newer]
     if archive == MOVED_IN:
         resolve(coop, node, calls)
+    elif archive in (DAILY_WORK, UPGRADED):
+        resolve_by_founders(coop, calls)
     else:
         vote(coop, calls)
     unchanged = coop.fork()  # its nodes never install the versions

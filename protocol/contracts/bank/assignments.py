@@ -4,8 +4,8 @@ from typing import Any
 
 from protocol.contracts.acts import Act, Control, DutyKind, Step
 from protocol.contracts.bank.accounts import PREPARERS, check_preparer
-from protocol.contracts.bank.control_errors import BankControlError
 from protocol.contracts.bank.duties import describe_assignment, describe_reopening
+from protocol.contracts.bank.errors import BankControlError
 from protocol.contracts.bank.events import Assigned, Reopened
 from protocol.contracts.bank.placing import assign_item, reopen_item
 from protocol.contracts.bank.records import (

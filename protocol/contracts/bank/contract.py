@@ -21,8 +21,7 @@ from protocol.contracts.bank import (
     tokens,
     unreconciled,
 )
-from protocol.contracts.bank.control_errors import BankControlError
-from protocol.contracts.bank.errors import BankError
+from protocol.contracts.bank.errors import BankControlError, BankError
 from protocol.contracts.bank.payout_errors import PayoutError
 from protocol.contracts.bank.payroll import parts as payroll
 from protocol.contracts.bank_links import LINKS

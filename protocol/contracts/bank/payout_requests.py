@@ -5,7 +5,7 @@ from typing import Annotated, Final
 from protocol.contracts import sched
 from protocol.contracts.assets.records import get_moving
 from protocol.contracts.bank import payouts
-from protocol.contracts.bank.control_errors import BankControlError
+from protocol.contracts.bank.errors import BankControlError
 from protocol.contracts.bank.payees import is_identified
 from protocol.contracts.bank.payout_errors import PayoutError
 from protocol.contracts.bank.payout_records import (

@@ -129,7 +129,7 @@ def file(
     row = Request(maker, account, Hash32(crypto.sha256(program)), now, now + OPEN_SECONDS, waited, approvals)
     gas_before = view.gas_used
     outcome, attempt = run_attempt(ctx, number, row)
-    check_could_run(outcome)
+    raise_if_failed(outcome)
     if board_calls not in (None, len(attempt.needs)):
         # The founders lend the board's roles, but not the account's own money or keys.
         fail(ControlsError.NOT_REQUESTABLE, "controls.board_calls", board_calls, len(attempt.needs))
@@ -139,7 +139,7 @@ def file(
     return number
 
 
-def check_could_run(outcome: Outcome) -> None:
+def raise_if_failed(outcome: Outcome) -> None:
     """Fail as an attempt did, unless it has run or lacks only approvals or time."""
     if outcome.code not in (Code.OK, *_HELD_BACK):
         assert outcome.reason is not None, "a failure has its reason"
@@ -272,7 +272,7 @@ def could_count(officers: Officers, need: Need, signer: Address) -> bool:
     roles = need.checkers
     if officers.rules.imprest_limits:  # The need may be older than these rules.
         elected = (SUPERVISORS,) if need.step == Step.THREE and duty.needs_elected else ()
-        roles = (*roles, *duty.checkers, *elected)
+        roles = (*duty.list_roles(roles), *elected)
     helpers = (*officers.list_checkers(roles), *officers.list_voters(need.parties))
     return signer in helpers or officers.is_founding(signer)
 

@@ -59,7 +59,7 @@ def sign_item(ctx: Context, item: TreasuryItem) -> int:
     new = [one for one in (actor, *others) if one not in (request.maker, *request.approvals, *act.signed)]
     if not new and not others:  # With others, an earlier call of this transaction may have signed for all.
         fail(TreasuryError.SECOND_PERSON, "treasury.second_person", None, actor)
-    requests.check_could_run(requests.add_approvals(queue, number, request, new))
+    requests.raise_if_failed(requests.add_approvals(queue, number, request, new))
     return number
 
 

@@ -150,12 +150,11 @@ def test_public_books_do_not_open_the_methods_of_the_back_office(town, monkeypat
     assert read(town, "rehema", "staff_getPeople", members=[6]) == NOT_YOURS
 
 
-def test_the_manager_signs_nothing(town):
+def test_the_manager_is_an_officer_without_a_vote_on_the_board(town):
     coop, manager = town.coop, who("manager")
     assert read(town, "manager", "staff_getSession", address=at(town, "manager"))["offices"] == ["manager"]
-    assert manager.address not in Officers(View(coop.state)).list_persons()
-    methods = [method for _, method in coop.running.methods.values()]
-    assert [one.name for one in methods if "manager" in repr(one.capabilities)] == []
+    assert manager.address in Officers(View(coop.state)).list_persons()
+    assert manager.address not in Officers(View(coop.state)).list_voters(())
 
 
 def test_people_are_asked_for_in_parts(town):

@@ -3,7 +3,6 @@
 import pytest
 
 from protocol.contracts.assets.errors import AssetsError
-from protocol.contracts.controls.errors import ControlsError
 from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.treasury.errors import CashEntryError, TreasuryError
 from protocol.contracts.treasury.records import PaymentState
@@ -71,8 +70,9 @@ def test_one_officer_posts_nothing_and_small_entries_add_up(coop):
     )
     number = coop.do(first, entry(EXPENSES, BANK, 1))
     assert coop.send(first, c("treasury.approve_booking", number)).code == TreasuryError.SECOND_PERSON
-    assert post(coop, EXPENSES, BANK, 2 * coop.share).code == 0
-    assert coop.send(second, c("treasury.approve_booking", number)).code == ControlsError.SIGNATURES
+    assert post(coop, EXPENSES, BANK, 50_000_00).code == 0
+    assert coop.do(second, c("treasury.approve_booking", number)) == PaymentState.REQUESTED
+    assert total_of(coop, Chart.EXPENSES) == 50_000_00
 
 
 def test_an_entry_neither_makes_money_for_a_member_nor_replaces_a_signature(coop):
@@ -96,9 +96,10 @@ def test_an_entry_neither_makes_money_for_a_member_nor_replaces_a_signature(coop
 
 
 def test_a_delayed_entry_is_rejected_if_the_bank_no_longer_has_the_money(coop):
+    coop.checked(coop.directors[0], c("controls.set_amounts", 1, 0, 25_000_00, 1_00, 250_000_00, 1_00))
     number = coop.do(coop.directors[0], entry(EXPENSES, BANK, 50 * coop.share))
-    for treasurer in coop.treasurers:
-        coop.do(treasurer, c("treasury.approve_booking", number))
+    for director in coop.directors[1:3]:
+        coop.do(director, c("treasury.approve_booking", number))
     coop.do(TILL2, c("assets.draw", TILL2, coop.bank, 1, 250 * coop.share, b"d1"))
     coop.do(TILL, c("assets.draw", TILL, coop.bank, 1, total_of(coop, Chart.BANK), b"d2"))
     coop.wait(4 * DAY)
@@ -117,7 +118,8 @@ def test_a_shortage_is_repaid_or_found_again_and_only_the_board_writes_it_off(co
     assert coop.send(treasurer, entry(EXPENSES, SHORTAGE, 10_01)).code == TreasuryError.NOT_OWED
     assert coop.send(treasurer, entry(SHORTAGE, INCOME, 1)).code == CashEntryError.OWN_COMMAND
     for debit in (EXPENSES, INCOME, (1610, 7, None)):
-        assert post(coop, debit, SHORTAGE, 10_00).code == ControlsError.SIGNATURES
+        assert post(coop, debit, SHORTAGE, 10_00).results == (PaymentState.REQUESTED,)
+    assert shortage(coop) == 10_00
     approval = c("treasury.approve_booking", coop.do(treasurer, entry(EXPENSES, SHORTAGE, 10_00)))
     assert coop.file(coop.treasurers[1], coop.directors[:3], approval)[1] == 0
     assert (shortage(coop), total_of(coop, Chart.EXPENSES)) == (0, 10_00)

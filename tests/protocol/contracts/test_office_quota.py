@@ -47,20 +47,22 @@ def bank_the_cash(coop):
     coop.do(coop.bank, c("assets.settle", coop.bank, coop.till, 1, held, coop.ref()))
 
 
-def work_for(coop, days):
+def work_for(coop, days, customers=CUSTOMERS):
     coop.wait(20 * HOUR)  # the founders' own deposits count for the first day
     for _ in range(days):
         coop.wait((8 * HOUR - coop.time - coop.genesis.utc_offset_seconds) % DAY)
-        for customers in (CUSTOMERS[:500], CUSTOMERS[500:]):
-            serve(coop, customers)
+        coop.review()
+        for half in (customers[:500], customers[500:]):
+            serve(coop, half)
             bank_the_cash(coop)
 
 
 @pytest.mark.parametrize("days", [1, pytest.param(31, marks=pytest.mark.slow)])
 def test_a_teller_serves_1000_customers_a_day(days):
-    coop = Founded(members=5)
-    work_for(coop, days)
-    assert [coop.free(one) for one in CUSTOMERS] == [days] * 1_000
+    coop = Founded(members=20)
+    before = [coop.free(one) for one in coop.members]
+    work_for(coop, days, coop.members * 50)
+    assert [coop.free(one) - 50 * days for one in coop.members] == before
     coop.wait(15 * HOUR)
     assert free_gas(coop, coop.till) > OF_AN_OFFICER - auth.QUOTA_CAPACITY, "a night restores a day's work"
 
@@ -84,6 +86,7 @@ def test_a_teller_alone_still_cannot_credit_more_than_the_till_holds():
 
 def test_officers_and_cashiers_have_the_larger_quota_and_members_do_not():
     coop = staffed()
+    coop.wait(DAY)
     officers = (person("till2"), coop.registrar, coop.treasurers[0], coop.directors[0])
     assert {free_gas(coop, one) for one in officers} == {OF_AN_OFFICER}
     assert free_gas(coop, coop.members[20]) == auth.QUOTA_CAPACITY
@@ -115,6 +118,7 @@ def test_a_day_of_an_officer_covers_1000_registrations_or_a_payroll_of_5000():
 
 def test_the_larger_quota_ends_with_the_office_and_rests_during_a_stop():
     coop, teller = staffed(), person("till2")
+    coop.wait(DAY)
     coop.do(coop.supervisor, c("controls.stop", coop.treasurers[0], False))
     assert coop.resolve(c("assets.set_cashier", teller, 1, 0, 0, 0))[1] == 0
     assert free_gas(coop, teller) == free_gas(coop, coop.treasurers[0]) == auth.QUOTA_CAPACITY

@@ -255,7 +255,7 @@ OUTCOMES: dict[str, int] = {
     "ledger.freeze": 13, "ledger.unfreeze": 13, "ledger.close": 50,
     "auth.open": 0, "auth.grant_role": 0, "auth.revoke_role": 0, "auth.set_fee": 0,
     "registry.propose": 404, "registry.cancel": 402, "registry.pause": 407, "registry.resume": 408,
-    "registry.set_parameter": 411, "registry.upgrade": 415, "registry.cancel_upgrade": 418,
+    "registry.set_parameter": 411, "registry.upgrade": 0, "registry.cancel_upgrade": 418,
     "registry.lift": 417,
     "registry.return_to_raft": 423, "registry.cancel_return": 402, "registry.take_over": 14,
     "assets.create": 1602, "assets.set_status": 0, "assets.set_cashier": 0, "assets.cash_in": 0,

@@ -27,7 +27,7 @@ RANKS = {
     Loss.NO_MONEY: """
         members.grant_role members.revoke_role members.announce_expulsion members.expel members.admit
         members.lift_suspension voting.set_calendar controls.stop controls.lift controls.mark
-        controls.confirm_keys controls.restore_letter controls.cancel_death""",
+        controls.confirm_keys controls.restore_letter controls.cancel_death controls.link_membership""",
     Loss.WITHIN_THE_BYLAWS: """
         assets.create assets.set_status assets.set_cashier assets.set_custodian assets.lift_freeze
         lending.approve lending.reject lending.reschedule lending.create_product lending.close_product
@@ -40,7 +40,8 @@ RANKS = {
         registry.resume registry.adopt registry.set_parameter treasury.create_fund treasury.transfer
         treasury.approve treasury.stop_stream treasury.close_year treasury.set_year_month opening.stop
         sched.retry_any teller.write_off bank.link_account bank.change_account
-        bank.appoint_connector bank.revoke_connector bank.link_token_account""",
+        bank.appoint_connector bank.revoke_connector bank.link_token_account
+        controls.set_amounts controls.review""",
     Loss.ANY_AMOUNT: """
         treasury.appropriate treasury.allot treasury.change_line treasury.set_tiers treasury.open_stream
         treasury.approve_booking opening.begin opening.begin_with_offices opening.resume bank.assign""",

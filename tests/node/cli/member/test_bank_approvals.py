@@ -65,7 +65,7 @@ def test_an_assignment_that_does_not_fit_is_refused_before_anything_is_signed(de
         ("1=5020 1=1410", "twice"),
         ("1=M11", "does not fit"),
         (f"6=transit:{cash}", "does not fit"),
-        ("6=M99", "does not exist"),
+        ("6=M999", "does not exist"),
         ("8=M11", "no rule has matched"),
         ("9=reverse-line:10", "an earlier line"),
         ("10=reverse-line:9 11=reverse-line:9", "once"),

@@ -9,7 +9,7 @@ from tests.node.cli.member.founded_shell import found, open_town
 from tests.protocol.founded import DAY, TERM, c
 from tests.protocol.ledger_world import person
 
-CONTROLS = REGISTRY.find(52, 1)
+CONTROLS = REGISTRY.find(52, dict(NEWEST)[52])
 
 
 @pytest.fixture(scope="module")
@@ -37,7 +37,10 @@ def install(coop):
 
 def adopt_controls(coop):
     """Decide it on the ledger, as a program of an earlier release does."""
-    assert coop.by_founders(c("registry.upgrade", 52, 1, CONTROLS.compute_fingerprint(), "", 0)) == 0
+    assert (
+        coop.by_founders(c("registry.upgrade", 52, CONTROLS.version, CONTROLS.compute_fingerprint(), "", 0))
+        == 0
+    )
     install(coop)
 
 
@@ -71,7 +74,7 @@ def list_left(town):
 
 def test_the_vote_takes_effect_whatever_the_board_and_other_members_try(old):
     number = propose(old)
-    raw = f"'registry.upgrade 52 1 0x{CONTROLS.compute_fingerprint().hex()} \"\" 0'"
+    raw = f"'registry.upgrade 52 {CONTROLS.version} 0x{CONTROLS.compute_fingerprint().hex()} \"\" 0'"
     for line in ("network upgrade", "network upgrade controls", f"multisig propose board {raw}"):
         assert_refused(old, "d0", line, number)
     assert_refused(old, "m5", "network upgrade lending", number)

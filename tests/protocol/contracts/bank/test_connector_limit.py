@@ -5,7 +5,7 @@ from functools import cache
 import pytest
 
 from protocol.contracts.bank.connector_records import ConnectorError, PayoutReport
-from protocol.contracts.bank.control_errors import BankControlError
+from protocol.contracts.bank.errors import BankControlError
 from protocol.contracts.bank.records import AccountKind, Target, TargetKind, get_linked
 from protocol.contracts.controls.errors import ControlsError
 from protocol.vm.records import replace, to_value

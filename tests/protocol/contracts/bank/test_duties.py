@@ -3,8 +3,7 @@
 import pytest
 
 from protocol.contracts.acts import DutyKind
-from protocol.contracts.bank.control_errors import BankControlError
-from protocol.contracts.bank.errors import BankError
+from protocol.contracts.bank.errors import BankControlError, BankError
 from protocol.contracts.bank.lists import PART_ROWS
 from protocol.contracts.bank.records import Target, TargetKind
 from protocol.contracts.controls.errors import ControlsError

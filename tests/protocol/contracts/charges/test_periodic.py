@@ -176,7 +176,8 @@ def test_a_loan_officer_waives_small_amounts_of_others_alone_and_more_with_a_sec
     officer, second = coop.loan_officers
     for one in (coop.member, officer):
         set_balance(coop, one, 0)
-    charge = decide(coop, price=Price(amount=2 * coop.share))
+    petty = coop.ask("controls", "amounts", 1).petty
+    charge = decide(coop, price=Price(amount=2 * petty))
     wait_until_due(coop, charge)
 
     def waive(member, amount):
@@ -185,8 +186,8 @@ def test_a_loan_officer_waives_small_amounts_of_others_alone_and_more_with_a_sec
     keep_gas_case(coop, by(officer, charges.waive(coop.member, charge, 1)))
     assert coop.send(coop.members[21], waive(coop.member, 1)).code == Code.ROLE
     assert coop.send(officer, waive(officer, 1)).code == ChargesError.OWN_CHARGE
-    assert coop.send(officer, waive(coop.member, 2 * coop.share + 1)).code == ChargesError.NOT_OWED
-    assert coop.do(officer, waive(coop.member, coop.share)) == coop.share
+    assert coop.send(officer, waive(coop.member, 2 * petty + 1)).code == ChargesError.NOT_OWED
+    assert coop.do(officer, waive(coop.member, petty)) == petty
     assert coop.send(officer, waive(coop.member, 1)).code == ControlsError.SIGNATURES
-    assert coop.file(officer, [second], waive(coop.member, coop.share))[1] == 0
+    assert coop.file(officer, [second], waive(coop.member, petty))[1] == 0
     assert owed(coop, coop.member) == 0

@@ -89,6 +89,20 @@ def prepare_examples():
     return coop, partial(list_examples, coop, made)
 
 
+def list_loan_examples(coop, made):
+    return {
+        "lending.approve": (made.application,),
+        "lending.backdate": (made.loan, made.recent, coop.today - 5),
+        "lending.give_reason": (made.application, DOC),
+        "lending.grant_plan": (made.loan, 1),
+        "lending.reject": (made.application,),
+        "lending.reschedule": (made.loan,),
+        "lending.reverse": (made.loan, made.recent),
+        "lending.waive": (made.loan, False, 1),
+        "lending.write_off": (made.loan, DOC),
+    }
+
+
 def list_examples(coop, made, who):
     """Return the arguments with which somebody would call each method."""
     member, puppet, teller = coop.members[20], PUPPETS[0], person("till2")
@@ -118,15 +132,7 @@ def list_examples(coop, made, who):
         "directory.set_identity": (member, DOC, bytes(32)),
         "directory.set_pepper": (None, DOC),
         "directory.set_record": (member, DOC, bytes(32)),
-        "lending.approve": (made.application,),
-        "lending.backdate": (made.loan, made.recent, coop.today - 5),
-        "lending.give_reason": (made.application, DOC),
-        "lending.grant_plan": (made.loan, 1),
-        "lending.reject": (made.application,),
-        "lending.reschedule": (made.loan,),
-        "lending.reverse": (made.loan, made.recent),
-        "lending.waive": (made.loan, False, 1),
-        "lending.write_off": (made.loan, DOC),
+        **list_loan_examples(coop, made),
         "members.apply": (1, puppet, DOC, None),
         "members.attest_kyc": (made.applied, 1, 1 << 30, DOC, DOC),
         "members.certify": (number[member], DOC, coop.time + DAY),

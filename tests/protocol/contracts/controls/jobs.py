@@ -1,5 +1,6 @@
 """Everyday jobs in a staffed co-op, as its members and officers do them."""
 
+from protocol.contracts.controls_rules import ControlsRules
 from protocol.contracts.lending.rules import LendingRules
 from protocol.contracts.sched import JobState
 from tests.protocol.founded import DAY, DOC, c
@@ -62,8 +63,11 @@ def quarantine_journal_entry(coop, member, treasurers):
     booking = coop.do(
         member, c("treasury.book", 1, (2010, 0, member.address), (4090, 0, None), amount, DOC, 0)
     )
-    for treasurer in treasurers:
-        coop.do(treasurer, c("treasury.approve_booking", booking))
+    if ControlsRules.of(coop.running).one_queue:  # Officers would post it at once, without a job.
+        coop.decide("books", c("treasury.approve_booking", booking))
+    else:
+        for treasurer in treasurers:
+            coop.do(treasurer, c("treasury.approve_booking", booking))
     (job,) = coop.ask("sched", "by_owner", coop.running.by_name["treasury"].address, None)
     coop.wait(5 * DAY)
     assert coop.ask("sched", "job", job).state == JobState.QUARANTINED

@@ -33,11 +33,13 @@ def test_g12_neither_a_vote_nor_the_board_exceeds_the_cash_ceiling(coop):
     voted, appointed = coop.members[20:22]
     coop.decide("ordinary", make_teller(coop, voted, 10**9, 10**9))
     assert not holds_a_till(coop, voted)
-    coop.decide("ordinary", make_teller(coop, voted, 2_500, 1_000))
-    for held, daily in ((2_501, 1_000), (2_500, 1_001)):
+    # A savings group's limits are those of a share price of 100.00, although its shares cost 10.00.
+    most_held, most_daily = (25_000, 10_000) if coop.share == 10_00 else (2_500, 1_000)
+    coop.decide("ordinary", make_teller(coop, voted, most_held, most_daily))
+    for held, daily in ((most_held + 1, most_daily), (most_held, most_daily + 1)):
         refused = coop.request(coop.directors[0], make_teller(coop, appointed, held, daily))
         assert refused.code == ControlsError.CASH_CEILING
-    assert coop.resolve(make_teller(coop, appointed, 2_500, 1_000))[1] == ControlsError.WAIT
+    assert coop.resolve(make_teller(coop, appointed, most_held, most_daily))[1] == ControlsError.WAIT
     coop.wait(2 * DAY + 5)
     assert holds_a_till(coop, voted) and holds_a_till(coop, appointed)
     assert coop.resolve(make_teller(coop, appointed, 0, 0))[1] == 0  # a dismissal does not wait

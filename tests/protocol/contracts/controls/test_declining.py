@@ -4,8 +4,9 @@ import pytest
 
 from protocol.contracts.controls.errors import ApprovalError, ControlsError
 from protocol.contracts.controls.events import Declined
-from protocol.contracts.controls.records import Source
+from protocol.contracts.controls.records import REASON_BYTES_MAX, Source
 from protocol.contracts.treasury.records import PaymentState
+from protocol.errors import Rejected
 from tests.bench.gas_cases import by, keep_gas_case
 from tests.protocol.calls import controls
 from tests.protocol.contracts.controls.office import current_account, enter, list_requests
@@ -31,6 +32,13 @@ def test_an_approver_ends_a_request_and_says_why(office, source):
     assert office.ask("treasury", "booking", entry).state == PaymentState.REJECTED and not list_requests(
         office
     )
+
+
+def test_a_reason_is_never_shortened(office):
+    number = enter(office, office.bookkeeper, current_account(office.members[20]), 3_400)
+    with pytest.raises(Rejected):
+        office.send(office.manager, decline(number, Source.JOURNAL_ENTRY, "x" * (REASON_BYTES_MAX + 1)))
+    assert office.do(office.manager, decline(number, Source.JOURNAL_ENTRY, "x" * REASON_BYTES_MAX))
 
 
 def test_a_members_claim_is_declined_before_anybody_has_signed(office):

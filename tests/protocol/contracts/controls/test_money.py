@@ -115,34 +115,39 @@ def test_the_approval_of_a_dismissed_treasurer_no_longer_counts():
     sacco.do(second, c("treasury.approve", number), beside=[third])
 
 
+def count_counter_limit(coop):
+    """Return the counter limit in share prices."""
+    return coop.ask("controls", "amounts", 1).counter // coop.share
+
+
 def test_g14_a_teller_serves_others_alone_and_never_himself(coop):
     till, member = coop.till, coop.members[20]
     confirm_own = c("assets.confirm_cash", coop.do(till, deposit(coop, till, 50)))
     assert coop.free(till) == 0 and coop.send(till, confirm_own).code == SIGNATURES
     assert coop.file(till, [TILL2], confirm_own)[1] == 0 and coop.free(till) == 50
-    before = coop.free(member)
-    assert coop.do(till, deposit(coop, member, 50)) == 0
+    before, limit = coop.free(member), count_counter_limit(coop)
+    assert coop.do(till, deposit(coop, member, limit)) == 0
     assert coop.do(till, deposit(coop, member, 1)) != 0, "it is pending under a hold"
     assert coop.do(till, deposit(coop, member, 1), beside=[member]) != 0
-    assert coop.free(member) == before + 50
+    assert coop.free(member) == before + limit
     # An override at the counter is one transaction.
     assert coop.do(till, deposit(coop, member, 1), beside=[TILL2]) == 0
     coop.wait(DAY)
-    assert coop.do(till, deposit(coop, member, 50)) == 0
+    assert coop.do(till, deposit(coop, member, limit)) == 0
 
 
 def test_g14_a_large_deposit_needs_two_who_have_no_interest_in_it(coop):
-    till = coop.till
-    coop.do(TILL2, c("assets.confirm_cash", coop.do(till, deposit(coop, coop.members[20], 60))))
+    till, large = coop.till, count_counter_limit(coop) + 10
+    coop.do(TILL2, c("assets.confirm_cash", coop.do(till, deposit(coop, coop.members[20], large))))
     for party in (till, TILL2):
-        confirm = c("assets.confirm_cash", coop.do(till, deposit(coop, party, 60)))
+        confirm = c("assets.confirm_cash", coop.do(till, deposit(coop, party, large)))
         assert coop.send(TILL2, confirm).code == SIGNATURES
         coop.do(TILL2, confirm, beside=[coop.treasurers[0]])
 
 
 def test_a_teller_does_not_pay_out_to_himself_alone(sacco):
     till, member = sacco.till, sacco.members[20]
-    sacco.do(till, deposit(sacco, till, 5), beside=[TILL2])
+    sacco.do(till, deposit(sacco, till, 5), beside=[TILL2, sacco.treasurers[0]])
     for customer, code in ((member, 0), (till, SIGNATURES)):
         hold = sacco.do(customer, c("assets.cash_out", customer, till, 1, sacco.share, sacco.ref()))
         assert sacco.send(till, c("assets.confirm_cash", hold)).code == code

@@ -1,8 +1,8 @@
 """Reads the exceptions of a period from its receipts, its journal rows and the acts that the gate counted.
 
 A transaction or job is listed if it holds an officer's act that is not routine, an event that has a heading,
-or a posting on the account of somebody who has been an officer since the period began. Nothing limits the
-length of the list.
+or an event or posting on the account of somebody who has been an officer since the period began. Nothing
+limits the length of the list.
 """
 
 from collections import defaultdict
@@ -57,6 +57,7 @@ class Entry:
     Args:
         duties: of its acts that are not routine.
         calls: what it did. A request that ran stands for the approval that completed it.
+        own_events: those without a heading that concern an officer's own accounts.
     """
 
     time: int
@@ -68,6 +69,7 @@ class Entry:
     approvers: tuple[Address, ...] = ()
     calls: tuple[Value, ...] = ()
     postings: list[OwnPosting] = field(default_factory=list)
+    own_events: list[Event] = field(default_factory=list)
 
 
 class ExceptionScan:
@@ -151,10 +153,11 @@ class ExceptionScan:
             calls = exceptions.list_effective_calls(view, made, events)
             earlier = list(exceptions.list_item_signers(view, events))
             postings = list(self._list_own_postings(view, receipt))
+            own = list(self._list_own_events(view, receipt, {one.officer for one in postings}))
         counted = self._counted.pop((receipt.height, receipt.index), [])
         duties = [*[act.duty for act in counted], *exceptions.list_judged_duties(events)]
         duties = duties or exceptions.list_declared_duties(self._declared, calls, events)
-        if not (duties or postings or any(map(exceptions.classify, events))):
+        if not (duties or postings or own or any(map(exceptions.classify, events))):
             return None
         time, signers = self._call.time_ms_of(Height(receipt.height)) // 1_000, tx.actors if tx else ()
         earlier += [who for one in filings for who in reversed(one.approves) if one.approves[who]]
@@ -162,7 +165,14 @@ class ExceptionScan:
         duties = list(dict.fromkeys(duties))
         # An officer's private transaction may pay other members too, whom the report does not name.
         shown = calls if duties else exceptions.list_witnessed_calls(calls, events)
-        return Entry(time, counted, duties, receipt.tx_id, events, signers, approvers, shown, postings)
+        return Entry(time, counted, duties, receipt.tx_id, events, signers, approvers, shown, postings, own)
+
+    def _list_own_events(self, view: View, receipt: Receipt, posted_to: set[Address]) -> Iterator[Event]:
+        parties = Parties(self._call, view)
+        for event in receipt.events if receipt.index < JOB_INDEX_FIRST else ():
+            customers = exceptions.list_customers(event, parties.of_event, posted_to)
+            if self._officers & customers and exceptions.classify(event) is None:
+                yield event
 
     def _list_own_postings(self, view: View, receipt: Receipt) -> Iterator[OwnPosting]:
         """List the postings on officers' accounts and loans, except a loan's daily accruals."""

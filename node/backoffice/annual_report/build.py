@@ -2,7 +2,7 @@
 
 from itertools import takewhile
 
-from msgspec import UNSET
+from msgspec import UNSET, UnsetType
 
 from node.backoffice.annual_report.figures import (
     CHART,
@@ -13,7 +13,7 @@ from node.backoffice.annual_report.figures import (
     read_figures,
 )
 from node.backoffice.annual_report.proofs import ProvenRecord
-from node.backoffice.controls.powers import read_powers
+from node.backoffice.controls.powers import Office, Powers, read_powers
 from node.backoffice.disclosure import GROUP_MEMBERS_MIN, is_few
 from node.backoffice.risk.budget import BudgetFile
 from node.backoffice.risk.day_balances import Books, NoJournal
@@ -21,12 +21,14 @@ from node.backoffice.risk.history import count_members
 from node.backoffice.risk.portfolio import PastLoans, Portfolio
 from node.store.state import build_tree
 from protocol.contracts import opening
+from protocol.contracts.controls_rules import ControlsRules
 from protocol.contracts.ledger.accounts import ACCOUNT
 from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.members.records import ELIGIBLE, HEIGHT_LAST
 from protocol.contracts.savings import records as savings
 from protocol.contracts.treasury.years import get_calendar, list_classes
 from protocol.finance.provisioning import FLOOR_FROM_DAYS
+from protocol.vm.view import View
 
 
 def list_ended_years(books: Books) -> range:
@@ -82,8 +84,16 @@ def make_basis(
         for key, book in opening.BOOKS.scan(view)
         if brings_results(book, asset, calendar, year)
     )
-    powers = read_powers(view, asset) or UNSET
+    powers = _state_powers(view, asset)
     return Basis(asset, year, classes, stated, has_few, budget, powers, next(imports, UNSET))
+
+
+def _state_powers(view: View, asset: int) -> Powers | UnsetType:
+    """Under the first rules of `controls`, leave out the fields that programs of their release refuse."""
+    powers = read_powers(view, asset)
+    if powers is None or ControlsRules.after(view).imprest_limits:
+        return powers or UNSET
+    return Powers(tuple(Office(one.role, one.holders, one.powers) for one in powers.offices), powers.waivers)
 
 
 def _are_savers_few(books: Books, asset: int, account_class: int, day: int) -> bool:

@@ -5,14 +5,15 @@ is reported without a change here. The events with a heading are also reported w
 them.
 """
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence, Set
 from typing import Final
 
 from protocol.chain.receipt import Event
 from protocol.codec import Value
 from protocol.contracts import auth, recovery, sched
 from protocol.contracts.acts import DutyKind
-from protocol.contracts.assets import deposits, freezes, issue, till_work
+from protocol.contracts.assets import cash, deposits, freezes, issue, payments, till_work
+from protocol.contracts.assets.pay_list import ListPaid
 from protocol.contracts.charges import waivers as charges
 from protocol.contracts.controls import events as controls
 from protocol.contracts.controls import requests
@@ -20,11 +21,14 @@ from protocol.contracts.controls.counter_records import LetterRestored, LetterSt
 from protocol.contracts.controls.guard import find_control
 from protocol.contracts.controls.key_records import KeysUnconfirmed
 from protocol.contracts.lending import events as lending
+from protocol.contracts.lending.records import ID as LENDING
 from protocol.contracts.members import roles
 from protocol.contracts.members.methods import EstateEvent
 from protocol.contracts.members.records import MemberStatus, get_member
 from protocol.contracts.members.status import Changed
 from protocol.contracts.restrictions import KeysRestored
+from protocol.contracts.savings.records import ID as SAVINGS
+from protocol.contracts.shares.records import ID as SHARES
 from protocol.contracts.teller import claims as teller_claims
 from protocol.contracts.teller import reversals as teller
 from protocol.contracts.treasury import bookings, spending
@@ -111,6 +115,25 @@ def classify(event: Event) -> str | None:
     if any(one.witnesses for one in ServedAtCounter.find_all([event])):
         return "counter"
     return _HEADINGS.get((event.contract, event.event))
+
+
+def list_customers(
+    event: Event, list_named: Callable[[Event], Set[Address]], posted_to: Set[Address]
+) -> Set[Address]:
+    """List whose own accounts an event concerns, even if it posts nothing, as a loan application does.
+
+    Args:
+        list_named: returns everybody whom an event names, also by a loan or a savings account.
+        posted_to: stands for the payees of a list, whom only the journal names.
+    """
+    if event.contract in (LENDING, SAVINGS, SHARES):
+        return list_named(event)
+    if (event.contract, event.event) == (ListPaid.TYPE.contract, ListPaid.TYPE.id):
+        return {*list_named(event), *posted_to}
+    found = [one.member for one in cash.CashedIn.find_all([event])]
+    found += [one.member for one in cash.CashedOut.find_all([event])]
+    found += [one.payee for one in spending.Requested.find_all([event])]
+    return {*found, *[side for one in payments.Transferred.find_all([event]) for side in (one.from_, one.to)]}
 
 
 def list_judged_duties(events: Sequence[Event]) -> list[int]:

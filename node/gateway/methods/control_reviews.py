@@ -224,7 +224,10 @@ def _name_duty(call: Call, duty: int) -> str:
 
 
 def _list_items(call: Call, entry: Entry) -> list[ExceptionItem]:
-    """List an item for each event with a heading, or else one for the act, and one for officers' postings."""
+    """List an item for each event with a heading, or else one for the act, and those of officers' accounts.
+
+    The first of the latter has all the postings.
+    """
     headed = [(heading, event) for event in entry.events if (heading := exceptions.classify(event))]
     events = exceptions.list_effects(entry.events)
     with call.view() as view:
@@ -234,9 +237,9 @@ def _list_items(call: Call, entry: Entry) -> list[ExceptionItem]:
             items.append(_make_item(call, view, entry, exceptions.ACTS, next(iter(events), None)))
         if items:
             _add_act(call, view, entry, items[0])
-        if entry.postings:
+        if entry.postings or entry.own_events:
             officers, tr = {one.officer for one in entry.postings}, Translator(call.language)
-            about = [event for event in events if officers & parties.of_event(event)] or events
+            about = entry.own_events or [one for one in events if officers & parties.of_event(one)] or events
             own = _make_item(call, view, entry, exceptions.OWN_ACCOUNTS, next(iter(about), None))
             own.members = sorted({*own.members, *_list_members(view, officers)})
             own.postings = [
@@ -246,6 +249,7 @@ def _list_items(call: Call, entry: Entry) -> list[ExceptionItem]:
                 for one in entry.postings
             ]
             items.append(own)
+            items += [_make_item(call, view, entry, own.heading, event) for event in entry.own_events[1:]]
     return items
 
 

@@ -17,6 +17,7 @@ from node.backoffice.founding.problems import Fault
 from node.backoffice.terms.form import LIKE, BadTerms, Form, Terms, read_terms
 from node.backoffice.terms.governance import CASHIER, LEAVING, OFFICE, VOTE
 from node.backoffice.terms.templates import find_template, list_usual
+from node.common.i18n.message import _
 from protocol.builtins import LATEST
 from protocol.codec import Value
 from protocol.contracts.acts import ANY, DutyKind
@@ -101,7 +102,7 @@ def make_programs(plan: Plan, people: People, bylaws: Hash32 | None, faults: lis
         *reader.read_lists(),
         *_split("offices", plan.file.locate(sections.OFFICES), _make_offices(plan, people)),
         _make_board(plan, people, bylaws),
-        *_add_spare_keys(plan, people),
+        *_add_spare_keys(plan, people, faults),
         *_make_votes(plan),
         *_split("parameters", plan.file.locate("parameters"), _make_settings(plan)),
         *_split("controls", plan.file.locate(sections.CONTROLS.name), _make_controls(plan, people)),
@@ -208,14 +209,23 @@ def _make_board(plan: Plan, people: People, bylaws: Hash32 | None) -> Program:
     return Program("board", plan.file.locate("board"), ((), tuple(calls), (board,)))
 
 
-def _add_spare_keys(plan: Plan, people: People) -> list[Program]:
+def _add_spare_keys(plan: Plan, people: People, faults: list[Fault]) -> list[Program]:
     """Let each person's spare codes sign for their account. A single founder's own account has them all."""
     names = {*plan.board.members, *[name for held in plan.offices.values() for name in held]}
     board, programs = compute_address(people.board_policy(plan)), []
     for name in sorted(names):
         cards = [card for purpose in (OFFICER, BOARD) if (card := people.cards.get((purpose, name)))]
         spares = dict.fromkeys([card.spare for card in cards if card.spare])
-        if spares and (account := people.address_of(name)) != board:
+        if not spares:
+            continue
+        if (account := people.address_of(name)) == board:
+            why = _(
+                "the spare code of {name} needs an account apart from the board's; create a second key, "
+                "and add its card: coop --as KEY found card --for officer --name {name}",
+                name=name,
+            )
+            faults.append(Fault("found.missing_card", plan.file.locate("board", "members"), why))
+        else:
             policy = (1, tuple([(LeafTag.KEY, key, 1) for key in (cards[0].key, *spares)]))
             calls = (call("auth.open", account), call("auth.set_policy", account, policy, actor=0))
             programs.append(Program(f"spare key {name}", plan.file.locate("board"), ((), calls, (account,))))

@@ -12,7 +12,7 @@ from node.gateway.methods.staff.linking import OFFERS_MAX
 from node.wallet.activation import compute_check_number
 from node.wallet.officer_codes import derive_spare_key, generate_spare_code
 from tests.node.cli.member.founded_shell import found, open_town
-from tests.protocol.founded import Founded, c
+from tests.protocol.founded import STAFF, Founded, c
 from tests.protocol.ledger_world import person
 from tests.protocol.officer_keys import any_of, set_keys
 
@@ -140,3 +140,17 @@ def test_the_founding_confirms_the_spare_key_of_a_card(town, next_code, tmp_path
     monkeypatch.setattr("tests.protocol.founded.Card", make_card)
     coop = Founded(members=3, board=3)
     assert coop.ask("controls", "keys", coop.till.address).confirmed.policy == any_of(coop.till, spare)
+
+
+def test_a_single_founders_spare_key_needs_an_account_of_her_own(monkeypatch):
+    spare = person("paper").key
+
+    def make_card(name, purpose, *fields):
+        return Card(name, purpose, *fields, spare=spare if purpose == "board" else None)
+
+    monkeypatch.setattr("tests.protocol.founded.Card", make_card)
+    with pytest.raises(FoundingRefused) as refused:
+        Founded(members=0, board=1)
+    assert "found card --for officer --name d0" in str(refused.value.faults)
+    coop = Founded(members=1, board=1, offices={role: ["d0"] for role in STAFF})
+    assert coop.ask("controls", "keys", person("d0").address).confirmed.policy == any_of(person("d0"), spare)

@@ -27,9 +27,17 @@ from protocol.contracts.controls.sites import needs_two_operators
 from protocol.contracts.controls_rules import ControlsRules
 from protocol.contracts.members.records import BOARD, OFFICES
 from protocol.contracts.multisig.records import RULES
-from protocol.contracts.policies import AccountLeaf, KeyLeaf, Policy, RoleLeaf
+from protocol.contracts.policies import (
+    AccountLeaf,
+    KeyLeaf,
+    Policy,
+    RoleLeaf,
+    address_of_key,
+    list_keys,
+    read_policy,
+)
 from protocol.contracts.registry.records import COUNCIL
-from protocol.contracts.restrictions import STOPS, find_account_of_key, is_stopped
+from protocol.contracts.restrictions import CONFIRMED_KEYS, STOPS, find_account_of_key, is_stopped
 from protocol.contracts.stored_policies import peek_policy
 from protocol.types import Address
 from protocol.vm.records import replace
@@ -238,7 +246,14 @@ class Officers:
             account.takes_two_people()
             and all(signer in self.directors for signer in account.weights)
             and account.threshold > len(self.directors) // 2
+            and (not self.rules.confirmed_keys or all(map(self._keeps_first_key, account.weights)))
         )
+
+    def _keeps_first_key(self, director: Address) -> bool:
+        """Return whether the key that signs for the founding account is among a director's confirmed keys."""
+        confirmed = CONFIRMED_KEYS.peek(self._view, CONFIRMED_KEYS.key(director))
+        policy = peek_policy(self._view, director) if confirmed is None else confirmed.policy
+        return policy is None or director in map(address_of_key, list_keys(read_policy(policy)))
 
 
 def settle_board(view: View) -> None:

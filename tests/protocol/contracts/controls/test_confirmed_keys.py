@@ -7,6 +7,7 @@ import pytest
 from node.wallet.activation import letter_policy
 from protocol import crypto
 from protocol.chain.receipt import Event
+from protocol.chain.transaction import TxSignature, assemble
 from protocol.contracts.acts import DutyKind
 from protocol.contracts.controls.errors import ControlsError
 from protocol.contracts.controls.events import Waived
@@ -24,7 +25,7 @@ from tests.protocol.contracts.controls.office import (
     sign,
 )
 from tests.protocol.founded import DAY, DOC, TERM, Founded, c
-from tests.protocol.ledger_world import person
+from tests.protocol.ledger_world import Person, person
 from tests.protocol.officer_keys import any_of, set_keys, with_key
 
 LETTER = letter_policy(person("letter").key)
@@ -305,3 +306,20 @@ def test_a_single_founder_confirms_her_own_keys_and_her_spare_decides_for_the_bo
     thief = rotate(coop, founder, "thief")
     dismissal = c("members.revoke_role", member, "loan_officer")
     assert coop.request(thief, dismissal, as_founding_board=True).code == OfficerKeyError.UNCONFIRMED
+
+
+@pytest.mark.parametrize("keeps_first_key", [True, False])
+def test_keys_that_directors_have_replaced_no_longer_sign_for_the_founding_account(keeps_first_key):
+    coop = Founded(members=6, board=3)
+    coop.elect("board", coop.directors)
+    coop.checked(coop.directors[0], appoint(coop.members[-1]))
+    first, second, third = coop.directors
+    kept = [first] if keeps_first_key else []
+    new = with_key(first, "new laptop")
+    coop.do(first, c("controls.change_keys", first, any_of(new, *kept)), beside=(second, third))
+    stop = c("controls.stop", coop.till, True)
+    body = coop.tx(stop, actors=(Person(first.key, coop.board),), gas=50_000).tx
+    signatures = tuple(TxSignature(0, key, 0, bytes(64)) for key in sorted((first.key, second.key)))
+    receipt = coop.fork().run(assemble(body, coop.rules.genesis_hash, signatures, ())).receipts[0]
+    assert (receipt.code == 0) == keeps_first_key, receipt.reason
+    assert coop.file(new, [second], stop)[1] == 0

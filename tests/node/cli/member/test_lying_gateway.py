@@ -233,3 +233,17 @@ def test_proofs_from_before_a_verified_block_are_refused(town):
     with lying(town, changing("proof_getRecovery", (), lambda _: earlier)):
         assert "old state" in town.run(name, f"--yes {line}")[1]
     assert not town.coop.ask("recovery", "recovery", AMINA.address).confirmed
+
+
+@pytest.mark.parametrize("job", [payment, pay_by_number])
+def test_a_gateway_without_proofs_is_named_and_an_address_can_still_be_paid(town, job, monkeypatch):
+    (name, line, _), carry, height = job(town), town._carry, town.coop.height
+
+    def carry_to_older(client, verb, path, body):
+        return carry(client, verb, path, body.replace(b'"proof_get', b'"unknown_get'))
+
+    monkeypatch.setattr(town, "_carry", carry_to_older)
+    code, text = town.run(name, f"--yes {line}")
+    assert code and "runs an older release" in text and "ask its operator to upgrade" in text, text
+    assert town.coop.height == height
+    town.ok("m3", f"--yes pay {town.address('m4')} 1000")

@@ -1,5 +1,5 @@
 // The back office: which screen is shown, and when it is loaded again. screens.js says what a screen is.
-import { button, clearDraft, closeSheet, refusal, refusals } from '../controls.js';
+import { button, clearDraft, closeSheet, currentTask, refusal, refusals } from '../controls.js';
 import { h } from '../dom.js';
 import { drawPage } from '../frame.js';
 import { applyPreferences, t } from '../i18n.js';
@@ -145,6 +145,11 @@ async function renew() {
   await load().catch(stumble);
   isLoading = false;
   if (document.body.hidden) return; // it is being locked
+  // A change of keys can end the sign-in before its receipt arrives, and locking now would leave its outcome unknown.
+  if (!visit.proof && me.unsettled && currentTask().sheet?.title === t('sending')) {
+    timer = setTimeout(renew, RENEW_AWAY_MS);
+    return;
+  }
   // The sign-in has ended, or another tab has changed the account.
   if (user.address && (!visit.proof || user.address !== me.address)) return lock();
   if (findRoute() !== shown.route && !visit.isAway && !shown.problem) return renew();

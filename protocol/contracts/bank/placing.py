@@ -28,6 +28,7 @@ from protocol.contracts.bank.records import (
     get_linked,
 )
 from protocol.contracts.bank.reversals import reverse, undo
+from protocol.contracts.bank.rules import get_rules
 from protocol.contracts.bank.targets import get_handler, record
 from protocol.contracts.bank_links import waiting_key
 from protocol.contracts.ledger.chart import Chart
@@ -109,6 +110,9 @@ def assign_item(
 def reopen_item(ctx: Context, number: int) -> Item:
     """Take all that is left of an item back from its target into suspense; returns the item as it is then.
 
+    What the co-op itself has moved is in transit again once its clearing is undone. From suspense, two
+    officers could write it off without a limit.
+
     Raises:
         CallFailed: NO_ITEM, FINAL.
     """
@@ -120,10 +124,13 @@ def reopen_item(ctx: Context, number: int) -> Item:
         fail(BankError.FINAL, "bank.correction_days", REVERSAL_DAYS_MAX, today - item.posted)
     get_moving(view, item.asset)
     source, transit = suspense_key(item.asset, item.amount), waiting_key(Chart.IN_TRANSIT, item.asset)
+    target = SUSPENSE
+    if item.target.kind == TargetKind.TRANSIT and not item.key and get_rules(ctx).lines_clear_transit:
+        source, target = transit, Target(TargetKind.TRANSIT)
     before = count_money(view, transit)
     undo(ctx, Movement(item.account, item.asset, source, item.key, item.day, -item.left, number), item)
     change_issued(view, item.asset, count_money(view, transit) - before)
-    reopened = replace(item, target=SUSPENSE, posted=today, member=0, other=0)
+    reopened = replace(item, target=target, posted=today, member=0, other=0)
     ITEMS.put(view, ITEMS.key(number), reopened)
     return reopened
 

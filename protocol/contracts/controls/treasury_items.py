@@ -142,8 +142,14 @@ def _describe_entry(view: View, entry: Entry) -> Act:
     if holder is not None and entry.credit.class_ == Chart.BANK and find_link(view, holder, entry.asset):
         holder = None  # The bank pays under its own mandate, and its statement will show whether it did.
     parties = () if holder is None else (holder,)
-    duty = DutyKind.RESOLUTION if _is_write_off(entry) else DutyKind.PAYMENT if parties else DutyKind.RECORD
-    return Act(duty, parties, entry.amount, entry.asset)
+    duty = DutyKind.PAYMENT if parties or _is_set_off(entry) else DutyKind.RECORD
+    return Act(DutyKind.RESOLUTION if _is_write_off(entry) else duty, parties, entry.amount, entry.asset)
+
+
+def _is_set_off(entry: Entry) -> bool:
+    """Return whether an entry releases a debtor for no money, as against a bill that two could invent."""
+    keeps_value = entry.debit.class_ in (*_MONEY, Chart.INVESTMENTS, Chart.OTHER_CLAIMS)
+    return entry.credit.class_ == Chart.OTHER_CLAIMS and not keeps_value
 
 
 def _is_write_off(entry: Entry) -> bool:

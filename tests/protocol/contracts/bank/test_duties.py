@@ -287,3 +287,15 @@ def test_filing_the_correction_of_a_credit_holds_its_amount(coop):
     assert paying_out.money(coop, wrong) == (before + 15_000_00, 15_000_00)
     coop.approve(coop.manager, number)
     assert paying_out.money(coop, wrong) == (before, 0)
+
+
+def test_receipts_that_are_assigned_while_a_review_waits_stay_in_the_sum(coop):
+    friend, before = coop.members[20], current(coop, coop.members[20])
+    import_rows(coop, [receipt := row(coop, 200_000_00)])
+    review, _ = coop.file(coop.bookkeeper, [coop.manager], c("controls.review", coop.height, DOC))
+    assert by_two(coop, assign_call(item_of(coop, receipt), to_member(coop, friend), 200_000_00)) == 0
+    assert coop.approve(coop.supervisor, review).results == (0,)
+    too_much, _ = make_statement(coop, [row(coop, 300_000_01, to_member(coop, friend))])
+    assert by_two(coop, import_call(too_much)) == SIGNATURES
+    import_rows(coop, [row(coop, 300_000_00, to_member(coop, friend))])
+    assert current(coop, friend) == before + REVIEW

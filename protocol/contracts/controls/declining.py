@@ -74,7 +74,7 @@ def _decline_request(
     if not resolutions or any(_is_lost(officers, need, against) for need in resolutions):
         requests.end(ctx, number, row, signer)
         return True
-    if signer in row.approvals:
+    if requests.has_approved(ctx, number, row, signer):
         requests.withdraw(ctx, number)
     return False
 

@@ -173,11 +173,19 @@ def add_approvals(ctx: Context, number: int, row: Request, signers: list[Address
     return _proceed(ctx, number, replace(row, approvals=(*row.approvals, *signers)))
 
 
+def has_approved(ctx: Context, number: int, row: Request, signer: Address) -> bool:
+    """Return whether somebody has approved a request, or its payment or journal entry before it was filed."""
+    if signer in row.approvals:
+        return True
+    item = _find_item(ctx, number, row)
+    return item is not None and signer != row.maker and signer in item.read(ctx.view).approvals
+
+
 @method(ID, 3, Signed(), gas=800, pause_seconds_max=0, zh="撤回对{request}号审批事项的批准")
 def withdraw(ctx: Context, request: RequestId) -> Uint32:
     """Withdraw one's approval of a request; if too few are left, its waiting period begins again later."""
     row, signer = get_open(ctx, request), ctx.actor
-    if signer is None or signer not in row.approvals:
+    if signer is None or not has_approved(ctx, request, row, signer):
         fail(ControlsError.NOT_APPROVER, "controls.not_approved", None, signer)
     ctx.emit(Approved(request, signer, approves=False))
     if item := _find_item(ctx, request, row):

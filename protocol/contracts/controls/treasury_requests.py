@@ -6,7 +6,7 @@ from protocol.contracts.controls.events import Rejected
 from protocol.contracts.controls.gate import Attempt, judge
 from protocol.contracts.controls.officers import Officers
 from protocol.contracts.controls.records import ID, Need
-from protocol.contracts.controls.roles import SECOND_OFFICERS
+from protocol.contracts.controls.roles import SECOND_OFFICERS, SUPERVISORS
 from protocol.contracts.controls.stops import check_on_duty
 from protocol.contracts.controls.treasury_items import TreasuryItem, describe_item
 from protocol.contracts.restrictions import is_stopped
@@ -41,6 +41,8 @@ def sign_item(ctx: Context, item: TreasuryItem) -> int:
 
     def counts(signer: Address) -> bool:
         is_asked = any(requests.could_count(officers, need, signer) for need in needs)
+        if row.state != PaymentState.REQUESTED:  # A director may have been quicker as the third officer.
+            is_asked = signer in officers.list_holders(SUPERVISORS)
         return (is_asked or may_sign(officers, act, signer)) and signer not in ctx.environment.at_counter
 
     if actor is None or not counts(actor):
@@ -57,7 +59,9 @@ def sign_item(ctx: Context, item: TreasuryItem) -> int:
         return requests.file(queue, item.encode_approval(ctx), actor, actor, tuple(others))
     number, request = found
     new = [one for one in (actor, *others) if one not in (request.maker, *request.approvals, *act.signed)]
-    if not new and not others:  # With others, an earlier call of this transaction may have signed for all.
+    # With others, an earlier call of this transaction may have signed for all. After a review, the
+    # signatures that it already has may suffice.
+    if not new and not others and not any(need.is_signed for need in needs):
         fail(TreasuryError.SECOND_PERSON, "treasury.second_person", None, actor)
     requests.raise_if_failed(requests.add_approvals(queue, number, request, new))
     return number

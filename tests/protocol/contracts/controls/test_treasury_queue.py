@@ -4,6 +4,7 @@ import pytest
 
 from protocol.contracts.controls.errors import ControlsError
 from protocol.contracts.controls.events import Waived
+from protocol.contracts.controls.records import Source
 from protocol.contracts.controls.requests import OPEN_REQUESTS_MAX
 from protocol.contracts.treasury.errors import TreasuryError
 from protocol.contracts.treasury.records import PaymentState
@@ -222,3 +223,31 @@ def test_signatures_from_before_the_adoption_count():
     assert sign(coop, rent, second) == [True]
     assert coop.send(coop.manager, carried, large).results == (PAID, PAID)
     assert read_shillings(coop, friend) == 17_500 and not check_queue(coop)
+
+
+@pytest.mark.parametrize("how", ["declines", "withdraws"])
+def test_a_vote_that_outlived_its_request_can_be_taken_back(office, how):
+    first, second, third, fourth, _ = office.directors
+    number = enter(office, office.bookkeeper, current_account(office.members[20]), 600_000)
+    sign(office, number, first)
+    office.wait(15 * DAY)
+    sign(office, number, second)
+    (request,) = list_requests(office)
+    decline = c("controls.decline", Source.REQUEST, request, "The invoice is false.")
+    office.do(first, decline if how == "declines" else c("controls.withdraw", request))
+    assert [office.do(one, approval(number)) for one in (third, fourth)] == [REQUESTED, APPROVED]
+
+
+def test_a_supervisor_who_approves_too_late_is_told_that_it_is_paid(office):
+    number = enter(office, office.bookkeeper, current_account(office.members[20]), 60_000)
+    assert sign(office, number, office.manager, office.directors[0], office.supervisor) == [False, True, True]
+    assert read_shillings(office, office.members[20]) == 70_000
+
+
+def test_a_signer_completes_a_payment_for_which_a_review_has_made_room(office):
+    friend = office.members[20]
+    first, second = [enter(office, office.bookkeeper, current_account(friend), n) for n in (50_000, 1_000)]
+    assert sign(office, first, office.manager) + sign(office, second, office.manager) == [True, False]
+    assert office.send(office.manager, approval(second)).code == TreasuryError.SECOND_PERSON
+    office.review()
+    assert sign(office, second, office.manager) == [True] and read_shillings(office, friend) == 61_000

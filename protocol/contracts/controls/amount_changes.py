@@ -80,14 +80,20 @@ def follow_bylaw(ctx: Context, _result: Value, duty: int, asset: int, *_: Value)
     """Set the amounts that a bylaw has named as the limits of a duty."""
     if _sets_amounts(ctx, duty):
         old = get_amounts(ctx.view, asset)
-        _store(ctx, asset, old, apply_bylaws(ctx.view, asset, old))
+        _store_for_duty(ctx, duty, asset, old, apply_bylaws(ctx.view, asset, old))
 
 
 def follow_repeal(ctx: Context, _result: Value, duty: int, asset: int) -> None:
     """Return to the amounts of the payment tiers and of the remaining bylaws."""
     if _sets_amounts(ctx, duty):
         view, old = ctx.view, get_amounts(ctx.view, asset)
-        _store(ctx, asset, old, apply_bylaws(view, asset, apply_tiers(old, get_tiers(view, asset))))
+        new = apply_bylaws(view, asset, apply_tiers(old, get_tiers(view, asset)))
+        _store_for_duty(ctx, duty, asset, old, new)
+
+
+def _store_for_duty(ctx: Context, duty: int, asset: int, old: Amounts, new: Amounts) -> None:
+    """Keep a vote on pay-outs from changing the petty limit or the payment limit."""
+    _store(ctx, asset, old, replace(old, review=new.review) if duty == DutyKind.PAY_OUT else new)
 
 
 def _sets_amounts(ctx: Context, duty: int) -> bool:

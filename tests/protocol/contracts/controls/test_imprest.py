@@ -206,3 +206,12 @@ def test_an_older_coop_gets_its_amounts_from_its_tiers_and_bylaws():
     )
     coop.pass_bylaw(c("controls.reset_limits", DutyKind.PAYMENT, 1))
     assert read_amounts(coop) == DEFAULTS
+
+
+def test_a_bylaw_on_pay_outs_and_its_repeal_change_only_the_review_limit(office):
+    lower = {"petty": 100, "payment": 30_000}
+    office.resolve(set_amounts(**lower))
+    office.pass_bylaw(c("controls.set_limits", DutyKind.PAY_OUT, 1, 0, 200_000_00, ANY, ANY, 0))
+    assert read_amounts(office) == DEFAULTS | lower | {"review": 200_000}
+    office.pass_bylaw(c("controls.reset_limits", DutyKind.PAY_OUT, 1))
+    assert read_amounts(office) == DEFAULTS | lower

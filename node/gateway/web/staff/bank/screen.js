@@ -10,6 +10,7 @@ import * as items from './items.js';
 import * as payouts from './payouts.js';
 import * as payroll from './payroll.js';
 import * as reconciliation from './reconciliation.js';
+import { loadPreparers } from './roles.js';
 import * as statements from './statements.js';
 
 const TABS = {
@@ -24,7 +25,8 @@ export const enter = forgetReport;
 
 /** @param {string[]} route */
 export async function load([wanted, ...rest]) {
-  const accounts = (await call('bank_listAccounts')).filter(({ asset }) => asset === me.asset);
+  const [linked] = await Promise.all([call('bank_listAccounts'), loadPreparers()]);
+  const accounts = linked.filter(({ asset }) => asset === me.asset);
   const tab = accounts.length ? (Object.hasOwn(TABS, wanted) ? wanted : 'statements') : null;
   return { tab, rest, accounts, ...(await TABS[tab]?.load(rest, accounts)) };
 }

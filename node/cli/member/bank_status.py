@@ -109,6 +109,9 @@ def describe_status(words: CallParser, account: dict[str, Any]) -> list[str]:
     warnings = [overdue] if account["isOverdue"] else []
     if row is None:
         return [tr("{name}: no statement has been reconciled yet.", name=name), *warnings]
+    if 0 < row["inTransit"]["since"] < row["day"] - RECONCILIATION_DAYS_MAX:  # Its sum can still be zero.
+        stale = _("Warning: an item had been in transit for more than {days} days.")
+        warnings.append(tr(stale, days=RECONCILIATION_DAYS_MAX))
     rows = [(tr(label), format_signed(words, row[field], asset), "") for field, label in _BALANCES.items()]
     for field, label in _WAITING.items():
         since = tr("since {day}", day=format_day(row[field]["since"])) if row[field]["since"] else ""

@@ -5,7 +5,9 @@ import pytest
 from protocol.contracts.treasury.records import PaymentState
 from tests.node.cli.member.founded_shell import open_town
 from tests.node.gateway.test_one_queue import BOOKKEEPER, MANAGER, TREASURER, TREASURER2, store_sacco
-from tests.protocol.contracts.controls.office import list_requests, read_shillings
+from tests.protocol.contracts.bank.banked import import_rows
+from tests.protocol.contracts.controls.office import enter, list_requests, read_shillings, sign
+from tests.protocol.founded import DAY
 from tests.web.staff.books import select
 from tests.web.staff.inspection import inspect
 from tests.web.staff.office import open_office
@@ -128,3 +130,25 @@ def test_a_resolution_to_adopt_the_limits_shows_their_amounts(browser, tmp_path,
             director = office.laptop("d1", f"approvals/{request}")
             director.see("Review limit", "500,000.00 KES", "The manager can then prepare payments")
             assert "Request payment" not in office.laptop(MANAGER, "accounting").text()
+
+
+@pytest.mark.parametrize(("form", "may_prepare"), [(2, False), (3, True)])
+def test_the_manager_is_offered_bank_work_only_after_the_adoption(
+    form, may_prepare, browser, tmp_path, monkeypatch
+):
+    for town in open_town(store_sacco(tmp_path / "sacco", form=form), tmp_path, monkeypatch):
+        with open_office(town, browser) as office:
+            office.laptop(BOOKKEEPER, "bank/statements").see("Drop the statement files")
+            manager = office.laptop(MANAGER, "bank/statements")
+            manager.see("main")
+            assert ("Drop the statement files" in manager.text()) == may_prepare
+
+
+def test_the_reconciliation_warns_of_old_items_in_transit_that_cancel_out(office):
+    coop = office.coop
+    bank = (1010, 0, coop.bank.address)
+    for debit, credit in ((bank, (4090, 0, None)), ((5020, 0, None), bank)):
+        sign(coop, enter(coop, coop.bookkeeper, credit, 90_000, debit), coop.manager)
+    coop.wait(36 * DAY)
+    import_rows(coop, [])
+    office.laptop("d1", "bank/reconciliation").see("in transit for more than 35 days")

@@ -7,7 +7,7 @@ import pytest
 
 from node.gateway.methods import control_reviews
 from protocol.contracts.bank.keys import digest_number, key_by_receipt
-from protocol.contracts.bank.records import AccountKind, Row
+from protocol.contracts.bank.records import AccountKind, Row, Target, TargetKind
 from protocol.money import date_from_days
 from protocol.vm.records import to_value
 from tests.node.cli.member.founded_shell import Town, found, open_town
@@ -226,3 +226,19 @@ def test_the_first_review_after_an_adoption_begins_in_that_month(former_town: To
     review = town.json("m1", "controls review")
     assert list_counted(review) == [("payment", 40_000_00)] and review["isComplete"]
     assert min(item["time"] for item in review["items"]) >= began
+
+
+def test_an_investment_that_is_written_off_through_the_bank_account_stays_in_sight(town: Town):
+    coop = town.coop
+    coop.bookkeeper, coop.treasurers = SECOND, [TREASURER]
+    banked.link(coop)
+    bank, investments = (1010, 0, coop.bank.address), (1410, 0, None)
+    banked.import_rows(coop, [banked.row(coop, -90_000_00, Target(TargetKind.GENERAL, 1410))])
+    coop.review()
+    for debit, credit in ((bank, investments), ((5020, 0, None), bank)):
+        assert sign(coop, enter(coop, TREASURER, credit, 90_000, debit), SECOND) == [True]
+    assert list_counted(town.json("m0", "controls review")) == [("record", 90_000_00)] * 2
+    for days, is_late in ((35, False), (1, True)):
+        coop.wait(days * DAY)
+        banked.import_rows(coop, [])
+        assert ("in transit for more than 35 days" in town.ok("m0", "bank status")) == is_late

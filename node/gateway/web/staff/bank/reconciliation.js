@@ -12,6 +12,11 @@ import { personText } from '../people.js';
 import { dayField, dayOfIso } from '../reports/fields.js';
 import { mayPrepare } from './roles.js';
 
+const TRANSIT_DAYS_MAX = 35;
+
+/** Items in transit can cancel out, so their age says more than their sum. */
+const hasStaleItem = ({ day, inTransit }) => inTransit.since > 0 && day - inTransit.since > TRANSIT_DAYS_MAX;
+
 export const load = async () => ({
   statuses: (await call('bank_getStatus')).filter(({ asset }) => asset === me.asset),
 });
@@ -37,6 +42,7 @@ function accountCard(status) {
     t(`bank.kind.${kind}`),
     banner(isGood ? 'good' : 'warn', text),
     reconciliation && [
+      hasStaleItem(reconciliation) && banner('warn', t('bank.staleTransit', { days: TRANSIT_DAYS_MAX })),
       reconciliationFacts(reconciliation),
       h('p.soft.small', t('bank.signedBy', { who: signers, time: date(reconciliation.recorded, 'hour') })),
     ],

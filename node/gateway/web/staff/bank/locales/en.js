@@ -217,6 +217,7 @@ export const TEXTS = {
   'bank.tab.reconciliation': 'Reconciliation',
   'bank.token.confirm': 'Confirm the balance',
   'bank.token.note': 'Look up the balance at the end of a day in the wallet. A second officer does the same.',
+  'bank.staleTransit': 'An item had been in transit for more than {days} days. Check it under Open items.',
   'bank.signedBy': 'Signed by {who}, and recorded on {time}. The open amounts are those of that time.',
   // Payroll
   'bank.tab.payroll': 'Payroll',

@@ -204,6 +204,7 @@ export const TEXTS = {
   'bank.tab.reconciliation': '对账结果',
   'bank.token.confirm': '确认余额',
   'bank.token.note': '请在钱包中查出某一天的期末余额。第二名任职人员也要自行核对。',
+  'bank.staleTransit': '有款项在途已超过 {days} 天。请在“待处理款项”中核查。',
   'bank.signedBy': '签字人：{who}；记录时间：{time}。各挂账金额为当时的数额。',
   // Payroll
   'bank.tab.payroll': '工资代扣',

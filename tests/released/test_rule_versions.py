@@ -7,12 +7,15 @@ run with the opposite answer, until some step gives another result.
 
 from contextlib import suppress
 from functools import partial
+from unittest.mock import patch
 
 import pytest
 
-from protocol.builtins import LATEST, RULE_SETS
+from protocol.builtins import LATEST, REGISTRY, RULE_SETS
 from protocol.contracts.rule_sets import Rule
 from protocol.errors import Rejected
+from protocol.vm.contract import Registry
+from tests.planted_faults import UnplantedFault
 from tests.released import baseline
 
 CANNOT_BE_NOTICED = {
@@ -34,6 +37,19 @@ class Answer:
 class Trial:
     def __init__(self, moves):
         self.unnoticed, self.asked, self.moved = dict(moves), set(), None
+        self.registries, self._build = {}, REGISTRY.at
+
+    def get_registry(self, versions):
+        """Keep a registry for each move that changes it, since the guard asks its rules when one is built."""
+        registry, asked = self._build_registry(versions, None)
+        self.asked |= asked
+        return self._build_registry(versions, self.moved)[0] if self.moved in asked else registry
+
+    def _build_registry(self, versions, move):
+        if (versions, move) not in self.registries:
+            with patch.multiple(self, asked=set(), moved=move), patch.object(REGISTRY, "_at", {}):
+                self.registries[versions, move] = self._build(versions), self.asked
+        return self.registries[versions, move]
 
     def run_step(self, runner, state, *inputs):
         """Run a step as the baseline does, and again for each move that could change it."""
@@ -41,7 +57,7 @@ class Trial:
         expected = self._observe(runner, state, inputs)
         for key in self.asked & self.unnoticed.keys():
             self.moved, is_same = key, False
-            with suppress(Exception):  # a step that raises fails the baseline too
+            with suppress(Exception, UnplantedFault):  # a step that raises fails the baseline too
                 is_same = self._observe(runner, state, inputs) == expected
             if not is_same:
                 del self.unnoticed[key]
@@ -80,6 +96,7 @@ def test_the_baseline_notices_a_rule_that_is_moved_by_one_version(monkeypatch):
     monkeypatch.setattr(Rule, "applies_to", lambda rule, version: Answer(trial, rule, version))
     for rules in RULE_SETS.values():
         monkeypatch.setattr(rules, "_by_version", {})
+    monkeypatch.setattr(Registry, "at", trial.get_registry)
     for kind, runner in baseline.RUNNERS.items():
         monkeypatch.setitem(baseline.RUNNERS, kind, partial(trial.run_step, runner))
 

@@ -168,7 +168,10 @@ def enrol_members(people: People) -> None:
         )
         witness = find(r"(coop1\w{30,})", people.type("wema", "coop me"))
         waiting = people.type(
-            "baraka", f"coop --yes teller activate {verification} --witness {witness}", code
+            "baraka",
+            f"coop --yes teller activate {verification} --witness {witness}",
+            code,
+            exits=Exit.MORE_SIGNATURES,
         )
         people.type("wema", "coop --yes " + find(r"(teller witness \d+)", waiting))
         people.type("baraka", f"coop --yes cash in {number} 5000 R-{number}")

@@ -202,10 +202,12 @@ def make_staff_params(bo, day, digest):
         "staff_checkBatch": {"officer": bo, "name": "a.csv", "content": "", "reference": "a"},
         "staff_drawSample": {"engagement": 1, "secret": to_hex(digest)},
         "staff_exportReport": {"report": "statement", "member": BO_MEMBER},
+        "staff_findOfferedKey": {"address": bo, "check": "123456"},
         "staff_getReport": {"report": "statement", "member": BO_MEMBER},
         "staff_getVouchers": {"digests": [to_hex(digest)]},
         "staff_listAccess": {"day": day.isoformat(), "member": BO_MEMBER},
         "staff_listOverrides": {"fromDay": "2000-01-01", "toDay": day.isoformat()},
+        "staff_offerKey": {"address": bo, "key": to_hex(b"\x02" + digest)},
         "staff_previewPlan": {"year": day.year, "lines": []},
     }
 

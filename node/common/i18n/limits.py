@@ -13,7 +13,7 @@ LIMITS: Final = {
     "till": (_("Till limit"), _("How much cash may a till hold?")),
     "review": (
         _("Review limit"),
-        _("How much reaches your bank and mobile money accounts in a busy month?"),
+        _("How much reaches your bank and mobile money accounts in a busy month, counting payroll twice?"),
     ),
 }
 """The title of each, and the question that it answers."""

@@ -156,11 +156,15 @@ def _status_limits(view: View, _asset: int) -> Limits:
 
 
 def _imprest_payment_limits(view: View, asset: int) -> Limits:
-    """Return limits that follow the five amounts. Only a bylaw can bound the board, or change its wait."""
+    """Return limits that follow the five amounts.
+
+    Only a bylaw can leave out the step of three officers, bound the board, or change its wait.
+    """
     amounts, bylaws = get_amounts(view, asset), list_payment_bylaws(view, asset)
+    three = amounts.review if all(limits.three for limits in bylaws) else 0
     board = min([limits.board for limits in bylaws], default=ANY)
     wait_days = max([limits.wait_days for limits in bylaws], default=BOARD_WAIT_DAYS)
-    return Limits(amounts.petty, amounts.payment, amounts.review, board, wait_days)
+    return Limits(amounts.petty, amounts.payment, three, board, wait_days)
 
 
 def _until_review_limit(least: int) -> Callable[[View, int], Limits]:

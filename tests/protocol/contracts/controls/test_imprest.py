@@ -215,3 +215,13 @@ def test_a_bylaw_on_pay_outs_and_its_repeal_change_only_the_review_limit(office)
     assert read_amounts(office) == DEFAULTS | lower | {"review": 200_000}
     office.pass_bylaw(c("controls.reset_limits", DutyKind.PAY_OUT, 1))
     assert read_amounts(office) == DEFAULTS | lower
+
+
+def test_a_bylaw_that_sends_large_payments_straight_to_the_board_survives_the_adoption():
+    coop = open_office(form=2)
+    coop.pass_bylaw(c("controls.set_limits", DutyKind.PAYMENT, 1, 300_00, 8_000_00, 0, ANY, 3))
+    coop.adopt_newest()
+    number = enter(coop, coop.treasurers[0], current_account(coop.members[20]), 8_001)
+    assert not any(sign(coop, number, coop.treasurers[1], *coop.directors[:3]))
+    coop.wait(3 * DAY + 60)
+    assert sum_gains(coop) == 8_001

@@ -5,6 +5,7 @@ import pytest
 from node.backoffice.risk.indicators import Ratio
 from protocol.contracts.lending.records import LoanStatus
 from tests.node.loan_book import apply, make_loan_book, repay
+from tests.protocol.contracts.controls.office import list_requests, read_shillings
 from tests.protocol.founded import DOC, c
 from tests.web.staff.inspection import inspect
 
@@ -170,3 +171,31 @@ def test_without_a_directory_an_officers_loan_goes_to_the_board_by_member_number
     director = office.laptop("director", "approvals")
     director.see("Loan to Member 11", "1,000.00 KES in 12 instalments", "You override these rules: Security")
     inspect(director, "approvals-loan")
+
+
+def test_a_loan_to_an_officer_is_approved_by_others_and_paid_out(office, phone):
+    coop, officer = office.coop, office.who("committee3")
+    loan = apply(coop, "committee3", 2_000_00)
+    first = office.laptop("committee", f"loans/{loan}")
+    first.fill("Reason required to reject, or to approve an exception", REASON)
+    first.click("Approve with 2 exceptions")
+    first.sign(REASON)
+    second = office.laptop("committee2", f"loans/{loan}")
+    second.click("Approve with 2 exceptions")
+    second.sign(**FILING)
+    (request,) = list_requests(coop)
+    for handle in ("director", "director2"):
+        assert coop.ask("lending", "loan", loan).status != LoanStatus.APPROVED
+        director = office.laptop(handle, f"approvals/{request}")
+        director.see("Loan to Lulu Ndolewa", "2,000.00 KES in 12 instalments")
+        director.click("Approve and sign")
+        director.sign()
+    assert (coop.ask("lending", "loan", loan).status, read_shillings(coop, officer)) == (
+        LoanStatus.APPROVED,
+        5_000,
+    )
+    borrower = office.member_page("committee3", phone())
+    borrower.go("loan")
+    borrower.click("View loan offer")
+    borrower.sign(f"Accept the terms of loan {loan}")
+    assert read_shillings(coop, officer) == 5_000 + 2_000 - 20  # The fee is 1 %.

@@ -82,6 +82,7 @@ PARAM_TEXTS: Final = {
     "chain_getBlocks.first": "first height",
     "chain_getBlocks.last": "last height, included",
     "chain_getEpochs.first": "number of the first epoch",
+    "claim_prepare.device": "public key of a device, to learn whether the account's policy holds it",
     "claim_prepare.key": "public key of the letter",
     "coop_unsubscribe.sub": "what coop_subscribe returned",
     "ledger_account.account": "an account of the ledger",

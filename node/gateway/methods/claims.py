@@ -29,7 +29,7 @@ from protocol.contracts import auth
 from protocol.contracts.activity import is_dormant
 from protocol.contracts.controls.barred_letters import find_letter_stop
 from protocol.contracts.members.records import MemberStatus, find_by_account, find_member, get_member
-from protocol.contracts.policies import compute_address
+from protocol.contracts.policies import compute_address, list_keys
 from protocol.types import Address, PublicKey
 from protocol.vm.view import View
 
@@ -44,6 +44,7 @@ class LetterParams(Params):
 
     key: Hex
     member: Number | None = None
+    device: Hex | None = None
 
 
 class ClaimParams(Params):
@@ -59,7 +60,10 @@ class OfficerParams(Params):
 
 
 class Prepared(Form):
-    """What a claim is made of: the next `sequence` of lane 0, and whether it `reveals` the first policy."""
+    """What a claim is made of: the next `sequence` of lane 0, and whether it `reveals` the first policy.
+
+    A refused claim uses up its sequence too, so only `hasDevice` shows that one has succeeded.
+    """
 
     address: str
     is_open: bool
@@ -67,6 +71,7 @@ class Prepared(Form):
     reveals: bool
     officers: list[str]
     member: int | None
+    has_device: bool
 
 
 class Offered(Form):
@@ -99,6 +104,7 @@ class ClaimList(Form):
 async def prepare(call: Call, params: LetterParams) -> Prepared:
     """Find the account of a letter, and who can complete its claim."""
     key = PublicKey(from_hex(params.key, "key"))
+    device = None if params.device is None else from_hex(params.device, "device")
     with call.view() as view:
         account = compute_address(letter_policy(key))
         if params.member is not None:
@@ -110,13 +116,15 @@ async def prepare(call: Call, params: LetterParams) -> Prepared:
         officers = [call.name(one) for one in _list_officers(view) if one != account]
         if not officers:
             raise RpcFailure("claim.no_desk")
+        policy = auth.find_policy(view, account)
         return Prepared(
             call.name(account),
             auth.is_open(view, account),
             _next_sequence(view, account),
-            auth.find_policy(view, account) is None,
+            policy is None,
             officers[:OFFICERS_MAX],
             find_by_account(view, account),
+            policy is not None and device in list_keys(policy),
         )
 
 

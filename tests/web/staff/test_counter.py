@@ -5,6 +5,8 @@ from datetime import UTC, datetime
 import pytest
 
 from node.wallet.activation import derive_letter_key, format_code, letter_policy
+from protocol.chain.transaction import decode_signed
+from protocol.contracts.controls.counter_records import CounterError
 from tests.node.staffed_office import who
 from tests.protocol.contracts.controls.letters import serve
 from tests.protocol.contracts.controls.office import read_shillings
@@ -135,3 +137,19 @@ def test_the_second_officer_of_a_count_sees_the_slips(office):
     assert serve(coop, member, c("assets.transfer", member, who("rehema"), 1, 700_00, None)).code == 0
     count, _ = coop.file(coop.till, (), c("assets.count_cash", coop.till, 1, 0, 0))
     office.laptop("teller2", f"approvals/{count}").see("Slips to check", "Tumaini Wambiro", "700.00")
+
+
+def test_a_phone_does_not_say_activated_after_a_refused_activation(office, phone):
+    coop, (code, member) = office.coop, leave_only_a_letter(office.coop)
+    device = phone().open(f"{office.page}#claim/{code}/0x{coop.genesis.compute_hash().hex()}/6")
+    device.fill("Your name (stored only on this device)", "Me")
+    device.click("Use this device")
+    device.see("Show this at the counter")
+    offered = office.town.gateway.service.waiting.offers[member.address].by_officer[coop.till.address]
+    tx = decode_signed(offered, coop.genesis.compute_hash()).tx
+    unwitnessed = coop.sign(
+        tx, *sorted((tx.actors.index(one.address), one.key) for one in (member, coop.till))
+    )
+    assert coop.run(unwitnessed).receipts[0].code == CounterError.WITNESS
+    device.see("This device was not activated", "Start again")
+    assert "Sign in" not in device.text()

@@ -98,6 +98,8 @@ export const TEXTS = {
   atDesk: 'Show this at the counter',
   atDeskNote: 'Have your ID documents and activation code ready. This page updates automatically.',
   claimExpired: 'The activation expired because no teller confirmed it within a day.',
+  claimFailed: 'This device was not activated',
+  claimFailedNote: 'Ask the teller why, and start again with your activation code.',
   startAgain: 'Start again',
   accountOpen: 'Your account is activated',
   keepLetter: 'Keep your activation letter at home, away from your phone.',

@@ -93,6 +93,8 @@ export const TEXTS = {
   atDesk: '请出示给柜台',
   atDeskNote: '请准备好证件和开户码。柜台确认后，本页会自动继续。',
   claimExpired: '柜台没有在一天内确认。',
+  claimFailed: '本机未能开通',
+  claimFailedNote: '请向柜员询问原因，再凭开户码重新办理。',
   startAgain: '重新开始',
   accountOpen: '您的账户已开通',
   keepLetter: '请把开户信放在家里，别和手机放一起。',

@@ -34,10 +34,11 @@ export function enter([text, genesis, member]) {
 
 async function waitForTeller() {
   const { txs, asked, sequence, until } = me.claim;
-  const isDone = (await call('claim_prepare', asked)).sequence > sequence;
+  const found = await call('claim_prepare', { ...asked, device: me.key });
+  const isSpent = found.sequence > sequence; // also by a refusal, or by the activation of another phone
   // Offered again and again: the gateway forgets claims when it restarts.
-  if (!isDone && until > me.coop.time) await call('claim_offer', { txs }).catch(() => {});
-  return { isDone };
+  if (!isSpent && until > me.coop.time) await call('claim_offer', { txs }).catch(() => {});
+  return { isDone: found.hasDevice, isSpent };
 }
 
 export async function load() {
@@ -89,9 +90,10 @@ async function claim({ called, member = letter.member }, hasPasskeys) {
   reload();
 }
 
-function waiting(isDone) {
+function waiting({ isDone, isSpent }) {
   const again = leaveButton(t('startAgain'));
   if (isDone) return [h('h1', t('accountOpen')), card(null, hint(t('keepLetter')), comeInButton(), again)];
+  if (isSpent) return [h('h1', t('claimFailed')), card(null, hint(t('claimFailedNote')), again)];
   return [
     h('h1', t('atDesk')),
     card(
@@ -123,4 +125,4 @@ const asking = ({ isOpen, hasPasskeys }) => [
 ];
 
 export const view = (data) =>
-  h('div.narrow', me.claim ? waiting(data.isDone) : letter.code && asking(data), weave(1), hint(t('cloth')));
+  h('div.narrow', me.claim ? waiting(data) : letter.code && asking(data), weave(1), hint(t('cloth')));

@@ -11,7 +11,7 @@ from typing import Any, Final
 from protocol.codec import Value
 from protocol.contracts import auth
 from protocol.contracts.acts import DutyKind
-from protocol.contracts.controls.ballot_desks import BALLOT_BOXES, list_candidates, take_ballot
+from protocol.contracts.controls.ballot_desks import BALLOT_BOXES, list_candidates, list_recalled, take_ballot
 from protocol.contracts.controls.barred_letters import WITNESSES, check_not_barred
 from protocol.contracts.controls.counter_records import (
     RECENT_CALLS,
@@ -162,11 +162,12 @@ class _CounterCall:
         return None if is_own else Reason("controls.witness")
 
     def _list_scrutineers(self) -> list[Address]:
-        candidates = list_candidates(self.ctx.view, self.values.get("proposal", 0))
+        view, proposal = self.ctx.view, self.values.get("proposal", 0)
+        concerned = (*list_candidates(view, proposal), *list_recalled(view, proposal))
         elected = [
             one for one in self.signers if self.officers.is_elected(one) or one == self.officers.state.sole
         ]
-        return [officer for officer in elected if officer not in candidates]
+        return [officer for officer in elected if officer not in concerned]
 
     def _is_in_office(self) -> bool:
         """Return whether the call could use a role. An officer's letter still serves their own money."""

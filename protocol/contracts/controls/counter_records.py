@@ -25,8 +25,9 @@ class CounterError(ContractError):
         ("此项业务须由见证人当面见证，并签署同一笔交易。", "请找另一位柜员、监事、经理、财务审批人或理事。"))
     SCRUTINEER = (5221, Retry.CHANGE,
         ("Voting with an activation letter needs a scrutineer beside the teller.",
-         "Ask a director or a supervisor who is not a candidate, or two witnesses."),
-        ("凭开户信参加表决，除柜员外还须有人监票。", "请找一位不是候选人的理事或监事，或者两位见证人。"))
+         "Ask a director or a supervisor who is neither a candidate nor facing recall, or two witnesses."),
+        ("凭开户信参加表决，除柜员外还须有人监票。",
+         "请找一位既不是候选人、也不是罢免对象的理事或监事，或者两位见证人。"))
     LETTER_IN_OFFICE = (5222, Retry.CHANGE,
         ("An activation letter does not sign for an officer's work.",
          "The officer must sign with their own key."),

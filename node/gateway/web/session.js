@@ -53,12 +53,14 @@ export async function signIn() {
   Object.assign(visit, { proof, hasDesk: work.roles.length > 0 || !!work.till });
 }
 
-/** Forget everything on this device, except the keys of other officers who share it. */
+/** Forget everything on this device, except other officers' keys and the ballots that members have yet to submit here. */
 export async function leave() {
   const signers = listKeys().filter(({ address }) => address !== me.address);
   for (const name of await vault('getAllKeys')) if (!signers.some(({ key }) => key === name)) await vault('delete', name);
   visit.proof = null;
-  forget(signers.length > 0 && { coop: me.coop, signers });
+  keep({}); // the ballot desk may be in another tab
+  const held = Object.entries(me.secretBallots ?? {}).filter(([slot, [one]]) => slot.includes('/') && !one.isHandedIn);
+  forget(signers.length + held.length > 0 && { coop: me.coop, signers, secretBallots: Object.fromEntries(held) });
   history.replaceState(null, '', '/');
   location.reload();
 }

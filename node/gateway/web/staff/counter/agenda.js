@@ -5,7 +5,7 @@ import { CHOICES, sentence } from '../../calls.js';
 import { button, choice, draft, form, numberField, write } from '../../controls.js';
 import { go, h } from '../../dom.js';
 import { holder } from '../../holder.js';
-import { t } from '../../i18n.js';
+import { date, t } from '../../i18n.js';
 import { me } from '../../me.js';
 import { hint } from '../../parts.js';
 import { Refused, ask, call } from '../../rpc.js';
@@ -36,7 +36,8 @@ export const load = async () =>
 
 /** Why a proposal is not on this member's paper, or null. */
 function findObstacle({ one, mine, may }) {
-  if (one.isSecret || me.coop.time >= one.ends) return 'separate';
+  if (me.coop.time >= one.ends) return mine.isSealed ? 'reveal' : 'ended';
+  if (one.isSecret) return may.mayVote ? 'secret' : 'ineligible';
   if (mine.choice || mine.hasPaper || mine.isSealed) return 'voted';
   return may.mayVote ? null : 'ineligible';
 }
@@ -67,7 +68,11 @@ function listFields(item) {
   if (one.kind === 'priorities') return [hint(t('spreadNote', one)), ...options.map((it) => creditsField(one, it))];
   const answers = [...Object.keys(CHOICES).map((name) => [name, t(name)]), ['', t('counter.ballot.none')]];
   const legend = t('counter.ballot.answer', { n: one.proposal });
-  return [choice(legend, answers, draft[fieldOf(one)] ?? '', (name) => write(fieldOf(one), name))];
+  const revealing = { from: date(one.ends, 'hour'), until: date(one.ends + one.policy.quiet, 'hour') };
+  return [
+    choice(legend, answers, draft[fieldOf(one)] ?? '', (name) => write(fieldOf(one), name)),
+    one.policy.sealed && hint(t('sealedNote', revealing)),
+  ];
 }
 
 /** The call for what is marked on a proposal, or null if nothing is. */

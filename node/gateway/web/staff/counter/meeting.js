@@ -6,7 +6,7 @@ import { me } from '../../me.js';
 import { typeName } from '../../methods/book.js';
 import { capital } from '../../methods/values.js';
 import { hint, table } from '../../parts.js';
-import { ask, call } from '../../rpc.js';
+import { ask } from '../../rpc.js';
 import { banner, panel } from '../parts.js';
 import { listOpenProposals } from './agenda.js';
 
@@ -14,23 +14,38 @@ export async function load() {
   const rules = ask({ types: ['voting_policies'], calendar: ['voting_calendar'] });
   const [{ types, calendar }, open] = await Promise.all([rules, listOpenProposals()]);
   const policies = [];
-  for (const { type } of types) policies.push(await call('voting_policy', { type }));
+  for (const { type } of types) {
+    const { policy, secrecy } = await ask({
+      policy: ['voting_policy', { type }],
+      'secrecy?': ['voting_secrecy', { type }],
+    });
+    policies.push({ ...policy, secret: Boolean(secrecy) });
+  }
   return { types: policies, calendar, open };
 }
+
+/** What else a type of proposal needs, before or after the meeting. */
+const describeSteps = (policy) =>
+  ['sponsors', 'secret', 'sealed', 'twoReadings']
+    .filter((rule) => policy[rule])
+    .map((rule) => t(`counter.meeting.${rule}`, { sponsors: policy.sponsors }))
+    .join(' ');
 
 /** @param {any} data @param {number} local the end of voting on the co-op's clocks, in seconds */
 function filingTimes({ types, calendar }, local) {
   const day = Math.floor(local / DAY);
   const isRestDay = calendar.weekdays.includes((day + 3) % 7) || calendar.holidays.includes(day);
-  const line = ({ name, discussion, voting }) => {
-    const time = local - me.coop.utcOffset - discussion - voting;
-    return [capital(typeName(name)), time < me.coop.time ? t('counter.meeting.tooLate') : date(time, 'hour')];
+  const line = (policy) => {
+    const time = local - me.coop.utcOffset - policy.discussion - policy.voting;
+    const when = time < me.coop.time ? t('counter.meeting.tooLate') : date(time, 'hour');
+    return [capital(typeName(policy.name)), when, describeSteps(policy)];
   };
-  const heads = [t('governance.type'), t('counter.meeting.fileAt')];
+  const heads = [t('governance.type'), t('counter.meeting.fileAt'), t('counter.meeting.steps')];
   return [
     isRestDay && banner('warn', t('counter.meeting.restDay')),
-    table(heads[1], heads, types.filter(({ sponsors }) => !sponsors).map(line)),
+    table(heads[1], heads, types.map(line)),
     hint(t('counter.meeting.note')),
+    types.some(({ quiet }) => quiet) && hint(t('counter.meeting.extension')),
   ];
 }
 

@@ -15,6 +15,9 @@ const KINDS = {
   'security.offer_guarantee': 'guarantee',
 };
 
+/** Ballots with a second step. Their slip names that step, and not the choice. */
+const UNFINISHED = { 'voting.commit': 'sealed', 'voting.ask_token': 'requested' };
+
 /**
  * @typedef {object} Paper
  * @property {any} file the answer of staff_getMember
@@ -33,11 +36,11 @@ export const isAgreement = (paper) => ['agreement', 'guarantee'].includes(kindOf
 export function printPaper(paper, isPosted) {
   const [{ file, witnesses, calls }, kind] = [paper, kindOf(paper)];
   const id = describeId(file.record.details);
-  const isSecret = calls.some(({ name }) => ['voting.commit', 'voting.ask_token'].includes(name));
+  const unfinished = calls.map(({ name }) => UNFINISHED[name]).find(Boolean);
   const body = h(
     'div.receipt',
     facts([t('counter.member'), personText(personOf(file))], id && [t('members.field.idNumber'), id]),
-    isSecret ? h('p', t('counter.paper.voted')) : [paper.effects(false), paper.terms()],
+    unfinished ? h('p', t(`counter.paper.${unfinished}`)) : [paper.effects(false), paper.terms()],
     kind !== 'slip' && h('p', t(`counter.paper.${kind}.declaration`)),
     h('p.signature', t('till.receipt.signature')),
     h('p.signature', t('counter.paper.teller', { name: personText(me.address) })),

@@ -42,7 +42,10 @@ export const TEXTS = {
   'counter.paper.guarantee': 'Guarantee',
   'counter.paper.guarantee.declaration':
     'I understand that this amount can be taken from my savings if the borrower does not repay.',
-  'counter.paper.voted': 'I have cast my ballots at this desk.',
+  'counter.paper.sealed':
+    'I have cast my ballots at this desk. I must come back to reveal a sealed ballot when voting has ended, or it counts as an abstention.',
+  'counter.paper.requested':
+    'I have requested a secret ballot, and I have not voted yet. Once the clerks have signed it, I must submit it at this computer before voting ends.',
   'counter.paper.teller': 'Teller: {name}',
   'counter.paper.witness': 'Witness: {name}',
   'counter.paper.draft': 'Draft',
@@ -53,7 +56,10 @@ export const TEXTS = {
   'counter.ballot.none': 'No ballot',
   'counter.ballot.voted': 'This member has already voted.',
   'counter.ballot.ineligible': 'This member may not vote on it.',
-  'counter.ballot.separate': 'Open this proposal to cast a secret ballot or to reveal a sealed one.',
+  'counter.ballot.secret':
+    'This vote is secret. Open the proposal to request a ballot, at least 24 hours before voting ends. The member submits it at a second visit to this computer, once the clerks have signed.',
+  'counter.ballot.reveal': 'Open this proposal to reveal the member’s sealed ballot.',
+  'counter.ballot.ended': 'Voting has ended.',
   'counter.ballot.note': 'A ballot cannot be changed at a desk, and none is secret from this computer.',
   'counter.ballot.cast': 'Review ballots',
   'counter.desks': 'Ballots taken at each desk',
@@ -64,6 +70,13 @@ export const TEXTS = {
   'counter.meeting.note': 'File at that time or a little later. A proposal that is filed earlier closes earlier.',
   'counter.meeting.restDay':
     'This is a day of rest. Members can vote at the meeting, but voting stays open until the next working day.',
+  'counter.meeting.steps': 'Further steps',
+  'counter.meeting.sponsors': 'File it earlier, and have the last of its {sponsors} sponsors sign at this time.',
+  'counter.meeting.secret': 'Ballots are secret. Members must mark and request them at least 24 hours before the end.',
+  'counter.meeting.sealed': 'Ballots are sealed. Members must reveal them after voting ends.',
+  'counter.meeting.twoReadings': 'It must also pass a second vote later.',
+  'counter.meeting.extension':
+    'If the meeting brings a yes-or-no vote to its quorum or changes its result, voting is extended once by the extension of its type, and past any days of rest. Elections, priority votes, and sealed or secret votes are never extended.',
   'counter.meeting.agenda': 'Open proposals',
   'counter.meeting.opens': 'Opens',
   'counter.slips': 'Slips to check',

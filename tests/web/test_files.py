@@ -159,6 +159,9 @@ def test_numbers_in_the_scripts_are_those_of_the_contracts():
 
 def test_leaving_has_its_texts():
     code, own = "".join(read_scripts("leaving/*.js").values()), read_table("leaving", "en")
-    used = set(re.findall(r"\bt\('(leaving\.\w+)'", code))
+    code += "".join(read_scripts("staff/members/executor.js").values())
+    used = set(re.findall(r"\bt\('(leaving\.[\w.]+)'", code))
+    used |= {f"leaving.estate.{act}.{part}" for act in ("settle", "pay") for part in ("effect", "done")}
+    used.add("no.estate")
     used |= {f"leaving.line.{camel(field)}" for field in Statement.__struct_fields__[1:]}
     assert used == own.keys()

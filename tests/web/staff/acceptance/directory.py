@@ -119,7 +119,9 @@ def step_07_who_may_search_and_who_has_opened_a_file(people):
 
     teller, director = people.laptop("teller2", "members"), people.laptop("director", "products/tills")
     assert teller.call("rpc", SEARCH, "wambiro") == "answered"
-    director.run(CLICK_IN_ROW % ("Eshe Tolobe", "Remove"))
+    director.run(CLICK_IN_ROW % ("Eshe Tolobe", "End all roles"))
+    director.see("The till holds 84,350.00 KES.")
+    director.click("The custodian banks it", "Review")
     director.sign("Remove Eshe Tolobe", "as a teller.", button="Send to the board")
     people.approve("director2", "Board resolution", "Eshe Tolobe")
     teller.see("This account holds no office")

@@ -138,6 +138,7 @@ class People:
                 self.laptop("treasurer"),
             )
             self.laptop("teller").sign(f"Activate phone {check}")
+            self.laptop("teller").printed()  # The member signs a slip.
         device = self.devices[member].enter("")
         device.go(route)
         return device

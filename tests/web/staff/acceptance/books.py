@@ -60,7 +60,7 @@ def step_26_the_year_is_closed_and_its_surplus_planned_voted_and_paid(people):
     people.laptop("teller", f"members/{TUMAINI}").see("Surplus paid")
 
     director.click("Annual report")
-    director.see("Annual report 2026", "Some officers have no spare key")
+    director.see("Annual report 2026", "Elect a board.")
     director.click("Print")
     printed = director.printed()
     assert printed.startswith("Lakeside SACCO Annual report 2026") and "Draft" not in printed

@@ -1,6 +1,7 @@
 """What the approval of a numbered item approves, read from proven records.
 
-The gateway runs the same `read_` functions to learn which records it must prove.
+The gateway runs the same `read_` functions to learn which records it must prove. It proves no absence, so they
+must not read optional records, such as the options of a product.
 """
 
 from collections.abc import Callable
@@ -19,7 +20,7 @@ from protocol import crypto
 from protocol.codec import Value
 from protocol.contracts.controls.records import NEEDS, REQUESTS, Need, Request
 from protocol.contracts.lending import applications
-from protocol.contracts.lending.product_records import get_product
+from protocol.contracts.lending.product_records import get_stored
 from protocol.contracts.lending.records import get_loan
 from protocol.contracts.members.records import get_member
 from protocol.contracts.treasury import bookings, spending
@@ -61,7 +62,7 @@ def read_loan(view: View, number: int) -> Content:
     borrower = get_member(view, loan.member).account
     terms = (loan.product, loan.principal, loan.rows, loan.income, loan.purpose)
     call = applications.apply.instruction(borrower, *terms)
-    return Content(borrower, call, get_product(view, loan.product).asset, loan.principal, borrower)
+    return Content(borrower, call, get_stored(view, loan.product).terms.asset, loan.principal, borrower)
 
 
 def read_request(view: View, number: int) -> tuple[Request | None, list[Need]]:

@@ -247,3 +247,11 @@ def test_a_gateway_without_proofs_is_named_and_an_address_can_still_be_paid(town
     assert code and "runs an older release" in text and "ask its operator to upgrade" in text, text
     assert town.coop.height == height
     town.ok("m3", f"--yes pay {town.address('m4')} 1000")
+
+
+def test_a_loan_is_proven_although_its_product_has_no_options(tmp_path, monkeypatch):
+    for town in open_town(found(tmp_path / "old", is_staffed=False, form=1), tmp_path, monkeypatch):
+        town.coop.elect("board", town.coop.directors)
+        town.coop.do(town.coop.directors[0], c("members.grant_role", FRIEND, "credit", 0))
+        apply_for_loan(town.coop, AMINA)
+        assert "Verified in the ledger: loan 1 is for 2,500.00 KES" in town.ok("m5", "--yes loan approve 1")

@@ -75,6 +75,11 @@ class FoundingAccount:
         has_rules = any(RULES.scan(self._view, self.address))  # a rule could let fewer keys sign
         return self.is_plain and self.threshold > 1 and not has_rules
 
+    def has_only_first_key(self) -> bool:
+        """Return whether it has no other signer than the single key from which it has its address."""
+        is_revealed = peek_policy(self._view, self.address) is not None
+        return not is_revealed or (self.is_plain and list(self.weights) == [self.address])
+
     def count_missing(self, signers: Sequence[Address]) -> int:
         """Count the weight that the approvals of single founders lack to speak for the account."""
         return max(0, self.threshold - sum([self.weights.get(signer, 0) for signer in signers]))
@@ -108,7 +113,7 @@ class Officers:
         self.directors = self.list_holders(BOARD)
         self.founders = [
             founder
-            for account in (() if self.state.is_handed_over else self.founding)
+            for account in (() if self.state.is_handed_over or self.find_sole() else self.founding)
             for founder in account.weights
         ]
 
@@ -156,9 +161,13 @@ class Officers:
         return account in self.founders or any(role in ELECTED for role in self.roles.get(account, ()))
 
     def find_sole(self) -> Address | None:
-        """Return the single founder, as long as the founding account has only the key that she gave it."""
-        is_unchanged = len(self.founding) == 1 and peek_policy(self._view, self.founding[0].address) is None
-        return self.state.sole if self.rules.confirmed_keys and is_unchanged else None
+        """Return the single founder, as long as the founding account has only the key that she gave it.
+
+        That key is then no second person, whether or not a transaction has revealed it.
+        """
+        if self.state.sole is None or len(self.founding) != 1 or not self.rules.confirmed_keys:
+            return None
+        return self.state.sole if self.founding[0].has_only_first_key() else None
 
     def list_founders(self) -> list[Address]:
         """List who can file a request as the founding board, which includes a single founder."""

@@ -288,3 +288,15 @@ def test_a_single_founder_is_her_own_witness_and_that_is_reported():
     member = give_letter(coop, coop.members[1])
     receipt = serve(coop, member, c("settlement.nominate", member, DOC))
     assert (receipt.code, len(list_events(receipt, Waived))) == (0, 1)
+
+
+def test_a_single_founder_stays_single_once_the_boards_key_is_revealed():
+    coop = Founded("village", 3, 1, {role: ["d0"] for role in ("cashier", "custodian", "registrar", "desk")})
+    founder, member = coop.members[0], give_letter(coop, coop.members[1])
+    coop.do(founder, c("multisig.reveal", coop.board, single_key_policy(person("board key").key)))
+    nominate = c("settlement.nominate", member, DOC)
+    assert serve(coop.fork(), member, nominate).code == 0
+    appointment = c("members.grant_role", coop.members[2], "treasurer", 365 * DAY)
+    assert coop.file(founder, [], appointment, as_founding_board=True)[1] == 0
+    coop.wait(3 * DAY)
+    assert serve(coop, member, nominate).code == WITNESS

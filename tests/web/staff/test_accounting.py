@@ -235,4 +235,4 @@ def test_every_report_is_shown_and_a_list_of_members_is_sorted_printed_exported_
     log = office.town.gateway.service.read_log
     assert tuple(range(1, 20)) in [one.members for one in log.walk(day) if one.method == "staff_exportReport"]
     manager.go("accounting")
-    assert "New expense" not in manager.text()
+    manager.see("New expense")

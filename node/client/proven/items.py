@@ -1,7 +1,7 @@
 """What the approval of a numbered item approves, read from proven records.
 
-The gateway runs the same `read_` functions to learn which records it must prove. It proves no absence, so they
-must not read optional records, such as the options of a product.
+The gateway runs the same `read_` functions to learn which records it must prove. It proves no absence, so
+they must not read optional records, such as the options of a product.
 """
 
 from collections.abc import Callable

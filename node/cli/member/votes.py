@@ -28,7 +28,7 @@ from node.client.queries import run_query
 from node.client.rows import decode_row
 from node.client.rpc import RpcClient
 from node.client.verify.statements import check_record_proof
-from node.common.failure import Exit, Failure, failure_of_rejection
+from node.common.failure import Exit, Failure, failure_of_rejection, slug_of
 from node.common.i18n.message import _, join_messages
 from node.common.i18n.shared_messages import NONE
 from node.common.journal.memo_text import format_line
@@ -115,11 +115,14 @@ def show(proposal: int, /, *, prove: bool = False) -> None:
 
 
 def _describe_desks(proposal: int, words: CallParser) -> list[str]:
-    """Say how many ballots each desk has taken. Older rules count none, and strangers are not told."""
+    """Say how many ballots each desk has taken. Only a member who can be signed in is told."""
     try:
         desks = run_query(words.client, "controls_ballotDesks", proposal=proposal)
     except Failure as failure:
-        if failure.exit_code != Exit.REFUSED:
+        if failure.exit_code != Exit.REFUSED and slug_of(failure) not in (
+            "member.which_key",
+            "member.no_key",
+        ):
             raise
         return []
     home = session.home

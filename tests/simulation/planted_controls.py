@@ -5,6 +5,7 @@ from tests.simulation.planted import Mutant
 GATE = "protocol/contracts/controls/gate.py"
 OFFICERS = "protocol/contracts/controls/officers.py"
 REQUESTS = "protocol/contracts/controls/requests.py"
+SUMS = "protocol/contracts/controls/sums.py"
 
 T_BOARD = "tests/protocol/contracts/controls/test_board.py::"
 T_MONEY = "tests/protocol/contracts/controls/test_money.py::"
@@ -15,22 +16,22 @@ CONTROLS = (
     Mutant(
         "controls-party-countersigns",
         GATE,
-        "if signer not in act.parties and not is_stopped",
+        "if one not in act.parties and not is_stopped",
         "if not is_stopped",
         T_MONEY + "test_g14_a_teller_serves_others_alone_and_never_himself",
     ),
     Mutant(
         "controls-stopped-officer-countersigns",
         GATE,
-        " and not is_stopped(ctx.view, signer)",
+        " and not is_stopped(ctx.view, one)",
         "",
-        T_STOPS + "test_a_stopped_officer_signs_for_no_role_but_remains_a_member",
+        T_STOPS + "test_stopping_directors_takes_two_and_never_shrinks_the_majority",
     ),
     Mutant(
         "controls-limit-for-each-call",
-        GATE,
-        "used + act.amount <= limit * multiple",
-        "act.amount <= limit * multiple",
+        SUMS,
+        "meter.used[step - 1] + self._act.amount <= limit * multiple",
+        "self._act.amount <= limit * multiple",
         T_MONEY + "test_g13_pieces_need_what_their_sum_needs",
     ),
     Mutant(
@@ -64,7 +65,7 @@ CONTROLS = (
     Mutant(
         "controls-founder-borrows-the-account",
         REQUESTS,
-        "if as_founding_board and len(attempt.needs) != calls:",
+        "if board_calls not in (None, len(attempt.needs)):",
         "if False:",
         T_BOARD + "test_one_founder_gets_none_of_the_founding_accounts_own_authority",
     ),

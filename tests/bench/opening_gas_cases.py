@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from protocol.builtins import LATEST
+from protocol.builtins import REGISTRY, WITHOUT_CONTROLS
 from protocol.contracts import opening
 from protocol.contracts.assets.take_over import take_over_balance, take_over_cash
 from protocol.contracts.members.take_over import take_office
@@ -78,4 +78,4 @@ def make_opening_cases(world: Newcomer) -> dict[tuple[int, int], Case]:
         by(BOB, treasury.reject_booking(1)),
         by(BOB, treasury.post_booking(2), after=DAY),
     )
-    return index_by_method(*[replace(case, contracts=LATEST) for case in cases])
+    return index_by_method(*[replace(case, contracts=REGISTRY.at(WITHOUT_CONTROLS)) for case in cases])

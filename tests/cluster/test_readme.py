@@ -54,6 +54,8 @@ def _found(founder: Typist) -> None:
     words = dict(re.findall(r"(\d+) ([a-z]+)", founder.answer("two of them: ", "")))
     for place in ("3", "9"):
         founder.answer(f"Word number {place}: ", words[place])
+    shown = founder.answer("written it down.", "")
+    founder.answer("spare code: ", re.search(r"(?:\w{4}-){5}\w{4}", shown)[0])
 
 
 def test_a_newcomer_founds_a_co_op_with_the_guide_alone(tmp_path: Path) -> None:

@@ -13,7 +13,7 @@ from node.backoffice.importer.parsing.reader import read_books
 from node.gateway.methods.table import build_methods
 from node.store.integrity import check_store
 from protocol.builtins import REGISTRY
-from protocol.contracts.assets.cash import cash_in
+from protocol.contracts.assets.cash import cash_in, confirm_cash
 from protocol.contracts.lending.repayments import repay
 from tests.node.backoffice.importer.imported_coop import (
     SACCO,
@@ -68,7 +68,8 @@ def test_each_loan_goes_on_as_in_the_old_system(tmp_path):
         payer, rows = chain.registrar.address, {loan.number: loan.rows for loan in chain.books.loans}
         numbers = {loan.old_number: loan.number for loan in chain.book.loans}
         assert numbers.keys() == expected.keys() and Note.COLLECTED not in chain.book.notes
-        assert chain.do(cash_in.instruction(payer, payer, 1, 100_000_000, b"1")).is_ok
+        (hold,) = chain.do(cash_in.instruction(payer, payer, 1, 100_000_000, b"1")).results
+        assert chain.do(confirm_cash.instruction(hold)).is_ok
 
         def look(name):
             loan = chain.call("loan_get", loan=numbers[name])["loan"]

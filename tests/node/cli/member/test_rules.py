@@ -51,7 +51,9 @@ def test_members_read_what_changes(
         said = "".join(capsys.readouterr())
         assert [line for line in wanted if line not in said] == []
     changes = session.client().call("gov_get", proposal=1)["changes"]
-    assert sorted(one[language] for call in changes for one in call) == sorted(wanted)
+    sentences = [one for call in changes for one in call]
+    (limits,) = [one[language] for one in sentences if one["en"].startswith("These limits would follow")]
+    assert sorted(one[language] for one in sentences) == sorted([*wanted, limits])
     with pytest.raises(Failure) as refused:
         rules.propose()
     assert refused.value.why == "proposal 1 already proposes the same."

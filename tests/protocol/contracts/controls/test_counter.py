@@ -249,6 +249,7 @@ def test_one_teller_stops_a_letter_until_it_is_restored_or_replaced(office):
     lost = enrol(office, "nia")
     office.bring_cash(office.till, lost, 5_000_00)
     payment = pay(lost, office.members[20], 100)
+    assert office.send(TILL2, c("controls.stop_letter", office.board)).code == CounterError.NO_LETTER
     keep_gas_case(office, by(TILL2, controls.stop_letter(lost)))
     assert [office.do(TILL2, c("controls.stop_letter", lost)) for _ in range(2)] == [True, False]
     new = replace_letter(office, lost)

@@ -4,7 +4,6 @@ from functools import cache
 
 import pytest
 
-from protocol.contracts.controls import site_changes
 from protocol.contracts.controls.errors import ControlsError
 from protocol.contracts.controls.sites import SITES_MAX, SiteError
 from protocol.contracts.lending.records import LoanStatus, get_loan
@@ -13,6 +12,7 @@ from protocol.errors import Code
 from protocol.vm.records import replace, to_value
 from protocol.vm.view import View
 from tests.bench.gas_cases import gov, keep_gas_case
+from tests.protocol.calls import controls
 from tests.protocol.contracts.bank import banked
 from tests.protocol.contracts.controls.jobs import apply_for_loan, give_reason
 from tests.protocol.contracts.controls.office import TILL2, current_account, enter, read_shillings, sign
@@ -215,14 +215,11 @@ def test_it_begins_with_two_operators_on_the_board_and_ends_by_a_vote():
         (c("controls.assign_site", T, "https://east.example"), SiteError.SITE),
     ):
         assert coop.send(A, call, beside=(B, C)).code == code
-    for call in (
-        site_changes.set_site.instruction(SOUTH, "South"),
-        site_changes.assign_site.instruction(T.address, SOUTH),
-        site_changes.begin_operator_rule.instruction(),
-        site_changes.end_operator_rule.instruction(),
-        site_changes.move_officers.instruction("South", NORTH),
-    ):
-        keep_gas_case(coop, gov(call))
+    keep_gas_case(coop, gov(controls.set_site(SOUTH, "South")))
+    keep_gas_case(coop, gov(controls.assign_site(T, SOUTH)))
+    keep_gas_case(coop, gov(controls.begin_operator_rule()))
+    keep_gas_case(coop, gov(controls.end_operator_rule()))
+    keep_gas_case(coop, gov(controls.move_officers("South", NORTH)))
     coop.pass_bylaw(c("controls.end_operator_rule"))
     assert not is_in_force(coop)
 

@@ -19,8 +19,8 @@ from tests.node.backoffice.importer.test_activation_letters import open_file
 from tests.node.cli.member.founded_shell import MirroredChain, StoredCoop, Town
 from tests.node.gateway.conftest import open_gateway
 from tests.node.gateway.filled_directory import LoneKeeper
-from tests.protocol.founded import DAY, c
-from tests.protocol.ledger_world import Person
+from tests.protocol.founded import DAY, DOC, c
+from tests.protocol.ledger_world import Person, person
 from tests.released.stored_books import MOVED_IN, unpack
 from tests.released.test_moved_in import PASSPHRASE, PRINT_KEY
 from tests.released.test_running_loans import Continued, install, resolve
@@ -28,6 +28,7 @@ from tests.released.test_running_loans import Continued, install, resolve
 pytestmark = pytest.mark.slow
 
 FOUNDER = "node/coop"
+WITNESSES = (person("witness"), person("witness2"))
 
 
 class ContinuedInStore(StoredCoop, Continued):
@@ -50,22 +51,35 @@ def town(tmp_path, monkeypatch):
         yield Town(gateway, home, monkeypatch)
 
 
+def get_founder(town):
+    key = town.open_home(FOUNDER).keyring.entry("wema").public_key
+    return Person(key, address_of_key(key))
+
+
+def appoint_witnesses(town):
+    """A ballot desk without an elected scrutineer needs three officers."""
+    for one in WITNESSES:
+        town.coop.do(get_founder(town), c("members.apply", 1, one, DOC, None))
+    resolve(town.coop, town.folder / "node", [c("members.grant_role", one, "desk", 0) for one in WITNESSES])
+
+
 def vote_at_the_counter(town, proposal):
     """Nobody but the founder and one member has a phone yet, so the others sign with their letters."""
     coop, letters = town.coop, open_file(town.folder / "letters" / "letters-001.html", PRINT_KEY)
-    founder = town.open_home(FOUNDER).keyring.entry("wema")
-    teller, chain = Person(founder.public_key, address_of_key(founder.public_key)), coop.genesis.name
+    teller, chain, deadline = get_founder(town), coop.genesis.name, coop.time + 90 * DAY
     while coop.ask("voting", "proposal", proposal) is None:
+        assert coop.time < deadline, "the first reading has not passed"
         coop.wait(DAY)
     coop.wait(max(0, coop.ask("voting", "proposal", proposal).starts - coop.time) + 5)
     town.ok(FOUNDER, f"--as wema --yes vote {proposal} yes")
     for code in sorted(set(re.findall(r"(?:[0-9A-Z]{4}-){5}[0-9A-Z]{4}", letters))):
         key = derive_letter_key(chain, parse_code(chain, code)).public_key
         member = Person(key, compute_address(policy := letter_policy(key)))
-        at = int(member.address > teller.address)
+        actors = sorted((member, teller, *WITNESSES), key=lambda one: one.address)
+        at = actors.index(member)
         ballot = acted_by(at, c("voting.vote", member, proposal, Vote.YES))
-        body = coop.tx(ballot, actors=(member, teller), payer=at).tx
-        signers = sorted([(at, key), (1 - at, teller.key)])
+        body = coop.tx(ballot, actors=actors, payer=at).tx
+        signers = [(place, one.key) for place, one in enumerate(actors)]
         is_hidden = coop.ask("auth", "account", member.address).policy is None
         coop.run(coop.sign(body, *signers, reveals=((at, policy),) if is_hidden else ()))
     coop.wait(coop.ask("voting", "proposal", proposal).ends - coop.time + 5)
@@ -78,6 +92,7 @@ def test_the_members_adopt_the_directory_and_the_founder_uploads_the_released_re
         return town.json(FOUNDER, f"--as wema --yes {line}")
 
     assert "coop upgrades propose" in town.ok(FOUNDER, "--as wema directory")
+    appoint_witnesses(town)
     resolve(coop, town.folder / "node", [make_upgrade(one) for one in newer])
     install(coop, newer)
     coop.wait(35 * DAY)

@@ -42,6 +42,7 @@ from protocol.contracts.shares.rules import SharesRules
 from protocol.contracts.surplus import contract as surplus
 from protocol.contracts.surplus.rules import SurplusRules
 from protocol.contracts.teller import contract as teller
+from protocol.contracts.teller.rules import TellerRules
 from protocol.contracts.treasury import contract as treasury
 from protocol.contracts.treasury.rules import TreasuryRules
 from protocol.contracts.voting import contract as voting
@@ -107,6 +108,11 @@ LATER_VERSIONS: Final[tuple[Contract, ...]] = (
     recovery.VERSION_2,
     bank.VERSION_2,
     registry.VERSION_3,
+    treasury.VERSION_4,
+    savings.VERSION_4,
+    shares.VERSION_4,
+    lending.VERSION_4,
+    teller.VERSION_2,
 )
 """Oldest first; also the first version of a contract that the first release lacked. A chain runs one when its
 founding document pins it, or once it has decided it."""
@@ -131,6 +137,7 @@ RULE_SETS: Final[dict[int, type[RuleSet]]] = {
         SurplusRules,
         ControlsRules,
         BankRules,
+        TellerRules,
     )
 }
 """The named rules of each contract that has several versions, by its number."""

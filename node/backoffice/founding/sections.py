@@ -83,6 +83,11 @@ _FORM_3: Final = {
     "recovery": 2,
     "bank": 2,
     "registry": 3,
+    "treasury": 4,
+    "savings": 4,
+    "shares": 4,
+    "lending": 4,
+    "teller": 2,
 }
 VERSIONS_BY_FORM: Final[dict[int, Versions]] = {
     form: tuple(sorted([(LATEST.by_name[name].id, version) for name, version in versions.items()]))

@@ -234,3 +234,8 @@ VERSION_3: Final = dataclasses.replace(
         *DecisionError.types(),
     ),
 )
+
+VERSION_4: Final = dataclasses.replace(
+    VERSION_3,
+    version=4,
+)

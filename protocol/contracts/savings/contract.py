@@ -76,3 +76,8 @@ VERSION_3: Final = replace(
     queries=(deposits.query_product, deposits.query_products, *VERSION_2.queries[2:]),
     errors=(*VERSION_2.errors, *DepositsError.types()),
 )
+
+VERSION_4: Final = replace(
+    VERSION_3,
+    version=4,
+)

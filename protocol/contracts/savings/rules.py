@@ -39,4 +39,6 @@ class SavingsRules(RuleSet, contract=30):
         3, "Crediting interest continues in the next block, without waiting a second.", for_members=False
     )
 
+    value_dates = since(4, "A deposit earns interest from its value date, even if it is posted later.")
+
     TRANSITIONS = ((2, "Existing deposits keep the rate that they have when this change takes effect."),)

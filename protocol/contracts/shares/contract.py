@@ -91,3 +91,8 @@ VERSION_3: Final = replace(
     ),
     errors=(*VERSION_2.errors, *TransferError.types()),
 )
+
+VERSION_4: Final = replace(
+    VERSION_3,
+    version=4,
+)

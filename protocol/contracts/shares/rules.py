@@ -21,4 +21,6 @@ class SharesRules(RuleSet, contract=23):
         method="request_transfer",
     )
 
+    value_dates = since(4, "Shares count from the value date of their payment, even if it is posted later.")
+
     TRANSITIONS = ((2, "Both changes also apply to pending requests."),)

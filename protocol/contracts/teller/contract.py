@@ -1,5 +1,6 @@
 """The contract teller: its tables, methods, events and errors."""
 
+from dataclasses import replace
 from typing import Final
 
 from protocol.contracts.teller import claims, deposits, reversals
@@ -19,4 +20,10 @@ CONTRACT: Final = Contract(
     methods=(deposits.deposit, deposits.confirm, reversals.reverse, claims.write_off, claims.collect_claim),
     events=event_types(deposits.Allocated, reversals.Reversed, claims.WrittenOff),
     errors=TellerError.types(),
+)
+
+VERSION_2: Final = replace(
+    CONTRACT,
+    version=2,
+    oldest_pin=1,
 )

@@ -3,7 +3,17 @@
 from dataclasses import replace
 from typing import Final
 
-from protocol.contracts.treasury import bookings, closing, funds, queries, spending, take_over, years
+from protocol.contracts.treasury import (
+    bookings,
+    closing,
+    cut_off,
+    funds,
+    queries,
+    spending,
+    take_over,
+    value_dates,
+    years,
+)
 from protocol.contracts.treasury.errors import CashEntryError, TreasuryError
 from protocol.contracts.treasury.records import COUNTER, FUNDS, ID, LINES, PAYMENTS, STREAMS, TIERS, YEARS
 from protocol.vm.contract import Contract
@@ -105,4 +115,15 @@ VERSION_3: Final = replace(
     version=3,
     events=(*VERSION_2.events, bookings.BookingLapsed.TYPE),
     errors=(*VERSION_2.errors, *CashEntryError.types()),
+)
+
+VERSION_4: Final = replace(
+    VERSION_3,
+    version=4,
+    tables=(
+        *VERSION_3.tables,
+        cut_off.CUT_OFF,
+        value_dates.MOVED_DATES,
+        value_dates.MOVED_DATE_COUNTER,
+    ),
 )

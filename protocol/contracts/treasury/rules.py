@@ -33,3 +33,9 @@ class TreasuryRules(RuleSet, contract=20):
         "Bank charges, bank interest and expenses paid from the bank or a till are posted by approved "
         "journal entries.",
     )
+
+    cut_off = since(
+        4,
+        "An entry that is posted after the end of its year counts for that year until the year is closed.",
+        "A value date that cannot be honoured appears in the exceptions report.",
+    )

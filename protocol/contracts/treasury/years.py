@@ -122,14 +122,20 @@ def note_late(ctx: Context, asset: int, debit: int, credit: int, amount: int, ye
     Args:
         amount: below 0 when the leg went the other way.
     """
-    view, running, today = ctx.view, find_year(ctx), ctx.environment.day
+    running = find_year(ctx)
     for ended in range(year or running - 1, running) if amount else ():
-        for account_class, more in ((debit, amount), (credit, -amount)):
-            _add_late(view, LATE, LATE.key(asset, ended, account_class), more)
-            _add_late(view, LATE_DAYS, LATE_DAYS.key(asset, ended, today, account_class), more)
+        note_late_class(ctx, asset, ended, debit, amount)
+        note_late_class(ctx, asset, ended, credit, -amount)
 
 
-def _add_late(view: View, table: Table[Late], key: bytes, more: int) -> None:
+def note_late_class(ctx: Context, asset: int, year: int, account_class: int, debit: int) -> None:
+    """Add a debit of today, or a credit if it is negative, to the balance of a class at a year's end."""
+    add_late(ctx.view, LATE, LATE.key(asset, year, account_class), debit)
+    add_late(ctx.view, LATE_DAYS, LATE_DAYS.key(asset, year, ctx.environment.day, account_class), debit)
+
+
+def add_late(view: View, table: Table[Late], key: bytes, more: int) -> None:
+    """Add to the balance of one record."""
     balance = (table.get(view, key) or Late()).balance + more
     check_amount(abs(balance))
     table.put(view, key, Late(balance))

@@ -12,6 +12,7 @@ from protocol.contracts.lending import (
     daily_job,
     debts,
     decisions,
+    deductions,
     events,
     outage_waiver,
     outages,
@@ -238,4 +239,8 @@ VERSION_3: Final = dataclasses.replace(
 VERSION_4: Final = dataclasses.replace(
     VERSION_3,
     version=4,
+    tables=(
+        *VERSION_3.tables,
+        deductions.DEDUCTIONS,
+    ),
 )

@@ -28,8 +28,9 @@ from protocol.contracts.lending import product_records as loans
 from protocol.contracts.lending.products import create_product
 from protocol.contracts.lending.rules import LendingRules
 from protocol.contracts.registry.records import DECIDERS
-from protocol.contracts.treasury.general import GeneralClass, general_key, open_general
+from protocol.contracts.treasury.general import general_key, open_general
 from protocol.contracts.treasury.records import get_fund, reserve_key
+from protocol.contracts.treasury.taxes import TaxKind, open_tax_account
 from protocol.vm.context import Context, fail
 from protocol.vm.declare import method
 from protocol.vm.events import EventRecord, event
@@ -82,8 +83,7 @@ def create_charge(ctx: Context, terms: Inline[Charge]) -> ChargeId:
     _check_service(ctx, terms.on)
     _check_price(terms.price)
     _check_products(view, terms)
-    tax_account = general_key(GeneralClass.TAX, terms.asset)
-    open_general(view, tax_account)
+    tax_account = open_tax_account(ctx, TaxKind.CHARGES, terms.asset)
     first_day = _find_first_day(ctx, terms.on)
     stored = StoredCharge(
         terms, ctx.environment.time, first_day, Price(), _open_destination(view, terms), tax_account

@@ -55,6 +55,7 @@ from protocol.contracts.savings.records import (
     put_savings,
 )
 from protocol.contracts.savings.rules import SavingsRules
+from protocol.contracts.treasury.taxes import TaxKind, open_tax_account
 from protocol.contracts.treasury.years import find_new_year, note_late
 from protocol.elections.decision import WHOLE_BP
 from protocol.finance.day_count import ACCRUAL_UNIT, POSITIONS_KEPT
@@ -380,9 +381,7 @@ def _pay_interest(
         booked = amount
     tax = mul_div(amount, product.withholding_bp, WHOLE_BP, Rounding.HALF_EVEN)
     if tax:
-        kept = account_key(ADDRESS_OF, Chart.TAX_PAYABLE, product.asset)
-        open_account(view, kept)
-        leg(ctx, owed, kept, tax, PostingCode.SAVINGS_TAX)
+        leg(ctx, owed, open_tax_account(ctx, TaxKind.INTEREST, product.asset), tax, PostingCode.SAVINGS_TAX)
     if amount > tax:
         leg(ctx, owed, ledger_key(number, product), amount - tax, PostingCode.SAVINGS_INTEREST)
     TOTALS.put(view, TOTALS.key(account.product), replace(row, booked=booked - amount))

@@ -58,8 +58,8 @@ from protocol.contracts.surplus.records import (
 from protocol.contracts.surplus.rows import Part, verify_part
 from protocol.contracts.surplus.rules import SurplusRules
 from protocol.contracts.treasury.funds import open_fund
-from protocol.contracts.treasury.general import GeneralClass, general_key, open_general
 from protocol.contracts.treasury.records import TREASURER
+from protocol.contracts.treasury.taxes import TaxKind, open_tax_account
 from protocol.money import SECONDS_PER_DAY, add_months
 from protocol.params import JOB_GAS_MIN
 from protocol.types import Address
@@ -143,8 +143,7 @@ def _pay_row(ctx: Context, number: int, plan: Plan, row: Row) -> None:
         return ctx.attempt(STEP_GAS_MAX, step) is None
 
     if row.tax:
-        open_general(view, general_key(GeneralClass.TAX, asset))
-        move(PostingCode.SURPLUS_TAX, row.tax, general_key(GeneralClass.TAX, asset))
+        move(PostingCode.SURPLUS_TAX, row.tax, open_tax_account(ctx, TaxKind.DIVIDENDS, asset))
     rest, keep = row.kept + row.paid, partial(move, PostingCode.SURPLUS_KEPT, row.kept)
     if row.kept and takes(lambda: shares.take_in(ctx, row.member, plan.kept_class, row.kept, keep, True)):
         rest = row.paid

@@ -39,3 +39,8 @@ class TreasuryRules(RuleSet, contract=20):
         "An entry that is posted after the end of its year counts for that year until the year is closed.",
         "A value date that cannot be honoured appears in the exceptions report.",
     )
+    tax_accounts = since(
+        4,
+        "Tax on interest, on dividends and on new charges is credited to a sub-account of its own.",
+        for_members=False,
+    )

@@ -8,6 +8,7 @@ from protocol.contracts.treasury.bookings import Entry, Side, book
 from protocol.contracts.treasury.closing import CLOSING_WAIT_SECONDS
 from protocol.contracts.treasury.errors import TreasuryError
 from protocol.contracts.treasury.take_over import take_over_account
+from protocol.contracts.treasury.taxes import TaxKind
 from protocol.finance.day_count import DayCount
 from protocol.money import days_from_date
 from tests.protocol.calls import auth, ledger, savings, treasury
@@ -148,7 +149,7 @@ def test_tax_that_was_kept_back_can_be_paid() -> None:
     world.do(world.give(1, 100_000), savings.open(world.people[1], 1, 100_000))
     world.go_to(2027)
     assert world.trial_balance()[2090] == -1_500
-    tax, office = Side(2090), Side(2010, holder=BOB.address)
+    tax, office = Side(2090, TaxKind.INTEREST), Side(2010, holder=BOB.address)
     assert (
         world.code(BOARD1, book.instruction(Entry(COOP, tax, office, 1_501, HASH, 0)))
         == TreasuryError.NOT_OWED

@@ -21,6 +21,8 @@ from protocol.contracts.savings.methods import CREDIT_ITEMS, lock, unlock
 from protocol.contracts.savings.queries import AccountAnswer
 from protocol.contracts.savings.rates import list_bands
 from protocol.contracts.savings.records import Basis, ProductKind
+from protocol.contracts.treasury.general import general_key
+from protocol.contracts.treasury.taxes import TaxKind
 from protocol.errors import CallFailed, Code
 from protocol.finance.day_count import DayCount
 from protocol.money import date_from_days, days_from_date
@@ -199,7 +201,7 @@ def test_tax_is_kept_back_and_rounding_is_half_even() -> None:
     account = bank.open(ALICE, 100_000)
     bank.days(35)
     # The first of January to the first of February: 833.33 at the cent, a quarter of it kept back.
-    tax = get_account(View(bank.state), account_key(s.ADDRESS_OF, Chart.TAX_PAYABLE, COOP))
+    tax = get_account(View(bank.state), general_key(Chart.TAX_PAYABLE, COOP, TaxKind.INTEREST))
     assert tax is not None and tax.credits_posted == 208
     assert bank.balance(account) == 100_000 + 833 - 208
     check_books(bank)
@@ -411,9 +413,8 @@ def test_interest_does_not_ask_on_which_days_there_were_blocks(kind: str, months
         assert daily.balance(account) == rare.balance(account)
         assert daily.exact(account) == rare.exact(account)
     assert replace(find_total(daily), job=0) == replace(find_total(rare), job=0)
-    for account_class in (Chart.INTEREST_COST, Chart.INTEREST_PAYABLE, Chart.TAX_PAYABLE):
-        number = 0 if account_class == Chart.TAX_PAYABLE else 1
-        key = account_key(s.ADDRESS_OF, account_class, COOP, number)
+    own = [account_key(s.ADDRESS_OF, one, COOP, 1) for one in (Chart.INTEREST_COST, Chart.INTEREST_PAYABLE)]
+    for key in (*own, general_key(Chart.TAX_PAYABLE, COOP, TaxKind.INTEREST)):
         first, second = (get_account(View(bank.state), key) for bank in banks)
         assert first is not None and second is not None and first.credit_balance == second.credit_balance
 

@@ -19,17 +19,16 @@ from protocol.contracts.acts import Reclaim
 from protocol.contracts.charging.owed import collect_owed
 from protocol.contracts.ledger.accounts import account_key
 from protocol.contracts.ledger.chart import Chart, PostingCode
-from protocol.contracts.lending import collection, repayments
+from protocol.contracts.lending import outside_payments
 from protocol.contracts.lending import records as loans
-from protocol.contracts.lending.posting import load_book
+from protocol.contracts.lending.outside_payments import STEP_GAS_MAX, list_running_loans
 from protocol.contracts.lending.product_records import get_product
 from protocol.contracts.member_claims import repay_claim, take_back
-from protocol.contracts.members.records import get_by_account, get_member
+from protocol.contracts.members.records import get_by_account
 from protocol.contracts.savings import methods as savings
 from protocol.contracts.savings import records as savings_records
 from protocol.contracts.savings.exits import count_waiting
 from protocol.contracts.shares import methods as shares
-from protocol.contracts.shares.queue import STAYING
 from protocol.contracts.shares.records import CLASSES
 from protocol.types import Address
 from protocol.vm.context import Context
@@ -42,8 +41,6 @@ PARTS_MAX: Final = 16
 """Parts of one amount."""
 MOVES_MAX: Final = PARTS_MAX + loans.LOANS_OPEN_MAX + 3
 """One for each part and each loan, and one each for the claim, charges and the current account."""
-STEP_GAS_MAX: Final = 400_000
-"""A step that needs more gas counts as refused."""
 
 
 class Target(Choice):
@@ -159,60 +156,8 @@ class _Allocation:
                 self._pay_loan(number, self.left - kept, is_only_due=True)
 
     def _pay_loan(self, number: int, at_most: int, is_only_due: bool) -> None:
-        """Pay as of the value day. If the loan's history allows no backdating, pay as of today."""
-        ctx, today = self.ctx, self.ctx.environment.day
-        if loans.get_loan(ctx.view, number).status == loans.LoanStatus.CHARGED_OFF:
-            _succeeds(ctx, partial(self._recover, number, at_most))
-            return
-        day = _find_value_day(ctx, number, self.value_day)
-        step = partial(self._repay, number, at_most, is_only_due)
-        if day >= today or not _succeeds(ctx, partial(step, day)):
-            _succeeds(ctx, partial(step, today))
-
-    def _repay(self, number: int, at_most: int, is_only_due: bool, day: int) -> None:
-        inside, today = self.ctx.enter(loans.ID), self.ctx.environment.day
-        loan = loans.get_loan(inside.view, number)
-        books = [load_book(inside, number, loan)[0]]
-        if day < today:
-            books.append(repayments.recall(inside, number, loan, day))
-        amount = min(at_most, *[book.count_due() if is_only_due else book.count_payoff() for book in books])
-        if amount:
-            repayments.repay.call_as(self.ctx, self.account, number, amount)
-            event = loans.get_state(inside.view, number).events
-            if day < today:
-                repayments.backdate(inside, number, event, day)
-            self.note(Target.LOAN, number, amount, event)
-
-    def _recover(self, number: int, at_most: int) -> None:
-        amount = collection.recover.call_as(self.ctx, self.account, number, at_most)
-        assert type(amount) is int, "it returns what it took"
-        self.note(Target.LOAN, number, amount)
-
-
-def list_running_loans(view: View, member: int, asset: int) -> list[int]:
-    """List a member's running loans in a currency, by the day of their first unpaid instalment."""
-    found = []
-    for _, number in loans.LOANS.scan_index(view, loans.BY_MEMBER, member):
-        loan = loans.get_loan(view, number)
-        if loan.status == loans.LoanStatus.ACTIVE and get_product(view, loan.product).asset == asset:
-            first_unpaid = min(loans.get_state(view, number).unpaid_n, loan.rows - 1)
-            found.append((loans.get_instalment(view, number, first_unpaid).due_day, number))
-    return [number for _, number in sorted(found)]
-
-
-def count_loan_room(ctx: Context, number: int, asked: int, value_day: int) -> int:
-    """Return what to offer a loan: what is asked, up to its payoff, or what was due on a day if more."""
-    inside, loan = ctx.enter(loans.ID), loans.get_loan(ctx.view, number)
-    books, day = [load_book(inside, number, loan)[0]], _find_value_day(ctx, number, value_day)
-    if day < ctx.environment.day and books[0].count_due() > asked:
-        _succeeds(ctx, lambda: books.append(repayments.recall(inside, number, loan, day)))
-    due, payoff = min([book.count_due() for book in books]), min([book.count_payoff() for book in books])
-    return max(min(asked, payoff), due)
-
-
-def _find_value_day(ctx: Context, number: int, day: int) -> int:
-    """Return the nearest day to which a payment on a loan can be backdated."""
-    return max(day, ctx.environment.day - loans.BACKDATE_DAYS_MAX, loans.get_origin(ctx.view, number).as_of)
+        paid = outside_payments.pay(self.ctx, self.account, number, at_most, self.value_day, is_only_due)
+        self.note(Target.LOAN, number, *paid)
 
 
 def _succeeds(ctx: Context, step: Callable[[], object]) -> bool:
@@ -235,25 +180,11 @@ def reverse_allocation(
     """
     current = account_key(account, Chart.FREE_BALANCE, int.from_bytes(source[22:26], "big"))
     for move in reversed(moves):
-        if move.event:
-            if _may_reopen(ctx.view, move):
-                _succeeds(ctx, partial(repayments.reverse, ctx.enter(loans.ID), move.number, move.event))
+        if move.target == Target.LOAN:
+            outside_payments.undo(ctx, move.number, move.event)
         elif move.target == Target.SAVINGS:
             _succeeds(ctx, partial(_take_from_savings, ctx, move, current))
     return take_back(ctx, account, source, amount, code, ref)
-
-
-def _may_reopen(view: View, move: Move) -> bool:
-    """Return whether a payment's loan is running, or was closed by that payment for a member who stays.
-
-    Otherwise a later payoff would become an advance that the borrower can have refunded, after the savings
-    that secured the loan were released.
-    """
-    loan = loans.get_loan(view, move.number)
-    if loan.status != loans.LoanStatus.CLOSED:
-        return True
-    is_payoff = loans.get_state(view, move.number).events == move.event
-    return is_payoff and get_member(view, loan.member).status in STAYING
 
 
 def describe_reclaim(

@@ -9,13 +9,13 @@ from protocol.contracts.charging.actions import take_charges
 from protocol.contracts.ledger.accounts import account_key, open_account
 from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.legs import leg
-from protocol.contracts.lending.daily_job import start_daily_job
 from protocol.contracts.lending.debts import grant_lien
 from protocol.contracts.lending.decisions import check_decision, check_eligible, price
 from protocol.contracts.lending.disbursement_charges import include_charges, list_charges
 from protocol.contracts.lending.errors import LendingError
 from protocol.contracts.lending.events import Asked, Disbursed
 from protocol.contracts.lending.expired_offers import end_application, is_lapsed
+from protocol.contracts.lending.job_start import start_daily_job
 from protocol.contracts.lending.notify import report_change
 from protocol.contracts.lending.pay_days import apply_loan_pay_day, apply_member_pay_day, fix_pay_day
 from protocol.contracts.lending.posting import begin_book, count_loan, post_change

@@ -6,7 +6,7 @@ from typing import Final
 from protocol import codec, crypto
 from protocol.contracts import sched
 from protocol.contracts.acts import Control, DutyKind
-from protocol.contracts.allocation import PARTS_MAX, Part, Target, is_target, list_running_loans
+from protocol.contracts.allocation import PARTS_MAX, Part, Target, is_target
 from protocol.contracts.bank.accounts import PREPARERS, check_preparer
 from protocol.contracts.bank.payroll.employers import list_fixed_parts
 from protocol.contracts.bank.payroll_errors import PayrollError
@@ -23,6 +23,7 @@ from protocol.contracts.bank.payroll_records import (
 )
 from protocol.contracts.bank.records import ID
 from protocol.contracts.lending import records as loans
+from protocol.contracts.lending.outside_payments import list_running_loans
 from protocol.contracts.lending.posting import load_book
 from protocol.contracts.mandates import BY_EMPLOYER, MANDATES, EmployerId
 from protocol.contracts.members.records import MemberStatus, get_member

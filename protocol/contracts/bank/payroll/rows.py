@@ -3,7 +3,7 @@
 from collections.abc import Callable
 
 from protocol.contracts import allocation
-from protocol.contracts.allocation import PARTS_MAX, Move, Part, count_loan_room, list_running_loans
+from protocol.contracts.allocation import PARTS_MAX, Move, Part
 from protocol.contracts.bank.payroll_records import (
     CREDITS,
     LIST_ROWS,
@@ -18,6 +18,7 @@ from protocol.contracts.bank.payroll_records import (
 from protocol.contracts.bank.placing import SUSPENSE, assign_item
 from protocol.contracts.bank.records import MOVES, Item, Target, TargetKind, get_item
 from protocol.contracts.deferrals import isolate
+from protocol.contracts.lending.outside_payments import count_loan_room, list_running_loans
 from protocol.vm.context import Context
 from protocol.vm.records import replace
 from protocol.vm.view import View

@@ -68,6 +68,10 @@ class ControlsRules(RuleSet, contract=52):
     reported_shortages = since(
         2, "A shortage that a teller has reported stays on record until two officers have counted the till."
     )
+    counted_excesses = since(
+        2,
+        "Without the board, a teller's shortage is cleared against suspense only up to the counted excesses.",
+    )
     counted_freezes = since(
         2,
         "Freezing the accounts of more than a few members takes the board, which can also lift an officer's "

@@ -17,7 +17,7 @@ from protocol.contracts.assets.records import get_asset
 from protocol.contracts.assets.rules import AssetsRules
 from protocol.contracts.ledger.accounts import ACCOUNT, AccountName
 from protocol.contracts.ledger.books import find_balance, list_balances
-from protocol.contracts.ledger.chart import Chart
+from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.lending import records as loans
 from protocol.contracts.lending import take_over as lending
 from protocol.contracts.lending.rules import LendingRules
@@ -47,6 +47,7 @@ from protocol.contracts.savings.rules import SavingsRules
 from protocol.contracts.security.rules import SecurityRules
 from protocol.contracts.shares.rules import SharesRules
 from protocol.contracts.stored import ProgramBytes
+from protocol.contracts.treasury import cut_off
 from protocol.contracts.treasury.rules import TreasuryRules
 from protocol.contracts.treasury.years import find_new_year, note_late
 from protocol.errors import CallFailed, Code, Reason
@@ -330,6 +331,10 @@ def _noting_late(ctx: Context, book: int, row: Book) -> Iterator[None]:
     """Note what comes in meanwhile as last year's, if the cut-over lies in it: that year ends as it did."""
     if find_new_year(ctx, row.asset, row.day) is None:
         yield
+        return
+    if TreasuryRules.of(ctx).cut_off:
+        with cut_off.dated(ctx, row.day, PostingCode.BROUGHT_IN):
+            yield
         return
     before = _list_brought(ctx.view, book, row.asset)
     yield

@@ -11,7 +11,7 @@ from typing import TypeAlias
 
 from node.backoffice.accounting.class_sums import ClassRow, sum_journal
 from node.backoffice.accounting.source import Source, refuse
-from node.backoffice.accounting.year_results import list_late, sum_results
+from node.backoffice.accounting.year_results import sum_results
 from node.common.i18n.message import _
 from node.common.journal.postings import class_of
 from protocol.contracts.ledger.chart import Chart, PostingCode
@@ -50,8 +50,7 @@ def _is_nominal(class_: int) -> bool:
 def _restart_results(source: Source, posted: Counter[int], first: int) -> Counter[int]:
     """Return the opening balances, in which income and expenses are those of the running year alone."""
     calendar, opening = get_calendar(source.books.view), posted.copy()
-    for class_, balance in list_late(source, first - 1):
-        opening[class_] += balance
+    opening.update(source.books.sum_late(source.asset, first - 1))
     this_year = sum_results(source, calendar.compute_first_day(calendar.compute_year(first)) - 1, first - 1)
     for class_ in filter(_is_nominal, sorted({*opening, *this_year})):
         balance = this_year[class_] if class_ // 1_000 == 5 else -this_year[class_]
@@ -79,7 +78,7 @@ def _list_adjustments(source: Source, first: int) -> Iterator[_Adjustment]:
 def _sum_late(source: Source, day: int) -> Counter[int]:
     """Add up the late entries by class. A late closing entry cancels against its other side, the surplus."""
     sums = Counter[int]()
-    for class_, balance in list_late(source, day):
+    for class_, balance in source.books.sum_late(source.asset, day).items():
         sums[Chart.SURPLUS if class_ in (Chart.INCOME_CLOSED, Chart.COST_CLOSED) else class_] += balance
     return sums
 

@@ -187,7 +187,7 @@ def load_statement(source: Source) -> AccountExport:
     """
     account = _read_account(source)
     postings = list(source.walk_days(account, source.first_day, source.last_day))[::-1]
-    opening = source.find_balance(account, source.first_day - 1)
+    opening = source.find_posted_balance(account, source.first_day - 1)
     return AccountExport(account, opening, _add_remarks(source, postings), source.days)
 
 

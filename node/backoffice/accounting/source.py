@@ -121,7 +121,15 @@ class Source:
         return takewhile(lambda posting: posting.time >= begin, earlier)
 
     def find_balance(self, account: bytes, day: int) -> int:
-        """Return the balance of an account at the end of a day.
+        """Return the balance of an account at the end of a day, with the cut-off of the last year's end.
+
+        Raises:
+            OperationError: books.no_journal.
+        """
+        return self.find_posted_balance(account, day) + self.books.sum_cut_off(self.asset, day)[account]
+
+    def find_posted_balance(self, account: bytes, day: int) -> int:
+        """Return the balance that the journal of an account shows at the end of a day.
 
         Raises:
             OperationError: books.no_journal.

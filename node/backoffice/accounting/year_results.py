@@ -4,21 +4,23 @@ Unlike the journal they count what was booked late in the year that it belongs t
 closing changes them.
 """
 
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Iterator, Mapping
 from typing import Final
 
 from node.backoffice.accounting.source import Source, refuse
 from node.backoffice.risk.budget import load_budget, read_planned_income
-from node.backoffice.risk.day_balances import find_month_end
+from node.backoffice.risk.day_balances import NoJournal, find_month_end
 from node.client.exports.class_names import name_class
 from node.client.exports.report_table import Cell, Figure, Table, make_columns
 from node.common.i18n.message import _
 from node.common.journal.postings import format_day
-from protocol.contracts.ledger.accounts import account_key, compute_balance
+from protocol.contracts.ledger.accounts import account_key
 from protocol.contracts.ledger.chart import Chart
+from protocol.contracts.treasury.account_names import list_names
+from protocol.contracts.treasury.general import general_key
 from protocol.contracts.treasury.records import ADDRESS_OF, CLOSING_SUB, FUNDS, LINES, Line
-from protocol.contracts.treasury.years import LATE_DAYS, get_calendar, is_income_or_cost
+from protocol.contracts.treasury.years import get_calendar, is_income_or_cost
 from protocol.money import Rounding, add_months, mul_div
 
 _BESIDE_LAST_YEAR: Final = make_columns(
@@ -57,16 +59,17 @@ def tabulate_results(source: Source) -> Table:
         )
     now = sum_results(source, first - 1, last)
     before = sum_results(source, _year_before(first - 1), _year_before(last))
-    lines = _list_lines(source, year)
+    lines, named = _list_lines(source, year), _compare_named(source, first)
     planned = _load_planned_income(source, year)
     if lines:
         planned[Chart.EXPENSES] = sum(line.amount for line in lines.values())
     rows: list[tuple[Cell, ...]] = []
     totals: list[tuple[int, int, int | None]] = []
     for leading, words in ((4, tr("income")), (5, tr("cost"))):
-        classes = sorted(one for one in {*now, *before, *planned} if one // 1_000 == leading)
+        classes = sorted(one for one in {*now, *before, *planned, *named} if one // 1_000 == leading)
         for one in classes:
             rows.append(_compare(source, one, name_class(one, tr), now[one], before[one], planned.get(one)))
+            rows += named.get(one, [])
             rows += _walk_lines(source, lines if one == Chart.EXPENSES else {}, first)
         budget = [planned[one] for one in classes if one in planned]
         totals.append(
@@ -135,19 +138,32 @@ def _compute_result(balances: Mapping[int, int]) -> int:
 
 def _load_balances(source: Source, day: int) -> Counter[int]:
     """Return the balances at the end of a day, with what was booked afterwards for a year that had ended."""
-    found = Counter(source.books.list_balances(source.asset, day))
-    for class_, balance in list_late(source, day):
-        found[class_] += compute_balance(account_key(ADDRESS_OF, class_, source.asset), balance, 0)
-    return found
+    return Counter(source.books.list_balances(source.asset, day))
 
 
-def list_late(source: Source, day: int) -> Iterator[tuple[int, int]]:
-    """Yield what was posted after a day for a year that had ended by then: class, and debits less credits."""
-    view = source.books.view
-    for key, late in LATE_DAYS.scan(view, source.asset, get_calendar(view).compute_year(day + 1) - 1):
-        __, __, booked, class_ = LATE_DAYS.parts(key)
-        if booked > day:
-            yield class_, late.balance
+def sum_named(source: Source, before: int, last: int) -> Counter[tuple[int, int]]:
+    """Return the income or expense of each named account after one day up to another, by class and number."""
+    sums = Counter[tuple[int, int]]()
+    for class_, sub in list_names(source.books.view, source.asset):
+        account = general_key(class_, source.asset, sub)
+        sums[class_, sub] = source.find_balance(account, last) - source.find_balance(account, before)
+    return sums
+
+
+def _compare_named(source: Source, first: int) -> dict[int, list[tuple[Cell, ...]]]:
+    """Return by class the rows of the named accounts that have an amount in either year."""
+    now, earlier = sum_named(source, first - 1, source.last_day), _year_before(first - 1)
+    try:
+        before = sum_named(source, earlier, _year_before(source.last_day))
+    except NoJournal:
+        before = None
+    rows = defaultdict(list)
+    for account, name in list_names(source.books.view, source.asset).items():
+        last_year = None if before is None else before[account]
+        if now[account] or last_year:
+            words = source.place.tr("of it: {name}", name=name)
+            rows[account[0]].append(_compare(source, None, words, now[account], last_year, None))
+    return rows
 
 
 def sum_results(source: Source, before: int, last: int) -> Counter[int]:

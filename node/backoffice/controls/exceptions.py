@@ -98,6 +98,7 @@ _OF_THE_QUEUE: Final = (
     spending.request,
     spending.approve,
     bookings.book,
+    bookings.book_dated,
     bookings.approve_booking,
 )
 
@@ -171,7 +172,7 @@ def list_effective_calls(view: View, calls: Sequence[Value], events: Sequence[Ev
     ]
     for row in [spending.get_payment(view, number) for number in _list_payments(events)]:
         found.append(spending.request.instruction(row.line, row.payee, row.amount, row.document))
-    found += [bookings.book.instruction(bookings.get_booking(view, n).entry) for n in _list_entries(events)]
+    found += [bookings.read_request(view, number) for number in _list_entries(events)]
     return tuple(found)
 
 

@@ -135,6 +135,7 @@ WORDINGS: Final = {
         is_money=True,
     ),
     "treasury.book": Wording(_ASK),
+    "treasury.book_dated": Wording(_ASK),
     "treasury.reject": Wording(_ASK),
     "treasury.reject_booking": Wording(_ASK),
     "treasury.request": Wording(_ASK),

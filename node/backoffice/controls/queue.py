@@ -251,19 +251,18 @@ def _add_history(at: StateAtTime, stake: Stake, voucher: bytes) -> Stake:
     return stake if paid is None else replace(stake, voucher_paid=paid.paid)
 
 
-def encode_spending(row: treasury.Payment | bookings.Booking) -> bytes:
+def encode_spending(view: View, number: int, row: treasury.Payment | bookings.Booking) -> bytes:
     """Return the call that has asked for a payment or a journal entry, as a program."""
     if isinstance(row, treasury.Payment):
         return encode_call(spending.request.instruction(row.line, row.payee, row.amount, row.document))
-    return encode_call(bookings.book.instruction(row.entry))
+    return encode_call(bookings.read_request(view, number))
 
 
 def _read_spending(at: StateAtTime, which: TreasuryItem) -> Item:
     row, standing = which.read(at.view), judge_spending(at, which)
     approvals = tuple([one for one in standing.signed if one != row.requester])
-    item = Item(
-        SOURCE_NAMES[which.source], which.number, row.requester, encode_spending(row), approvals, (), 0
-    )
+    program = encode_spending(at.view, which.number, row)
+    item = Item(SOURCE_NAMES[which.source], which.number, row.requester, program, approvals, (), 0)
     return _apply(replace(item, stakes=_describe_spending(at, row), ready_at=row.due), standing)
 
 

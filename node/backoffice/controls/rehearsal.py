@@ -42,6 +42,7 @@ _FILINGS: Final = {
     "controls.request": Source.REQUEST,
     "treasury.request": Source.PAYMENT,
     "treasury.book": Source.JOURNAL_ENTRY,
+    "treasury.book_dated": Source.JOURNAL_ENTRY,
 }
 
 

@@ -157,7 +157,7 @@ GIVES_NOTHING: Final = {
         "assets.attest assets.freeze bank.revoke_connector controls.reject controls.stop lending.call_in "
         "lending.reject members.cancel_role members.decline members.report_death multisig.cancel "
         "shares.decline_transfer treasury.book treasury.reject treasury.reject_booking treasury.request "
-        "treasury.stop_stream voting.veto members.suspend controls.stop_letter"
+        "treasury.book_dated treasury.stop_stream voting.veto members.suspend controls.stop_letter"
     ),
     "It keeps a record, and moves no money.": (
         "assets.confirm_attestation audit.answer audit.end audit.engage audit.raise audit.settle auth.open "

@@ -59,6 +59,7 @@ _FILING_CALLS: Final = {
     "multisig.propose": PROGRAM,
     "treasury.request": PAYMENT,
     "treasury.book": JOURNAL,
+    "treasury.book_dated": JOURNAL,
 }
 _WITHDRAWING_CALLS: Final = {
     "controls.withdraw": (REQUEST, "request"),

@@ -1,6 +1,6 @@
 """What a chain has already, as far as an opening book refers to it: currency, products, funds and numbers."""
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
 from node.backoffice.importer.ports import Chain
@@ -10,6 +10,8 @@ from node.common.i18n.message import Message, _
 from protocol.addresses import parse_address
 from protocol.contracts import opening
 from protocol.contracts.savings.records import ProductKind
+from protocol.contracts.treasury.account_names import NAMED_CLASSES
+from protocol.contracts.treasury.rules import TreasuryRules
 from protocol.contracts.treasury.years import Calendar
 from protocol.params import QUERY_ITEMS_MAX
 from protocol.types import Address
@@ -31,6 +33,7 @@ class CoopFacts:
         share_class: number of the class of member shares; 0: there is none.
         collection_days: by loan product, the days late from which the chain collects or charges off.
         newest: the highest numbers that were given.
+        account_names: by class, the number of each named account; empty if the chain cannot name accounts.
     """
 
     currency: Currency
@@ -45,6 +48,7 @@ class CoopFacts:
     newest: opening.Newest
     calendar: Calendar
     versions: Versions = ()
+    account_names: dict[int, dict[str, int]] = field(default_factory=dict)
 
     def make_coop(self) -> Coop:
         """Return what the table of a new product can name."""
@@ -94,6 +98,7 @@ def fetch_facts(chain: Chain, symbol: str | None = None) -> CoopFacts:
         opening.Newest(**chain.call("opening_newest")["value"]),
         Calendar(int(chain.call("treasury_years", asset=currency.number)["value"]["firstMonth"])),
         tuple(sorted(versions.items())),
+        _fetch_account_names(chain, currency.number) if TreasuryRules.among(versions).named_accounts else {},
     )
 
 
@@ -112,9 +117,16 @@ def _read_savings(row: dict[str, Any]) -> SavingsProduct:
     return SavingsProduct(int(row["product"]), int(row["termDays"]) if is_term else 0)
 
 
-def _fetch_pages(chain: Chain, query: str, key: str) -> list[Any]:
-    rows = page = chain.call(query, after=0)["value"]
+def _fetch_account_names(chain: Chain, asset: int) -> dict[int, dict[str, int]]:
+    def fetch(ledger_class: int) -> list[Any]:
+        return _fetch_pages(chain, "treasury_accountNames", "sub", **{"asset": asset, "class": ledger_class})
+
+    return {one: {row["name"]: int(row["sub"]) for row in fetch(one)} for one in NAMED_CLASSES}
+
+
+def _fetch_pages(chain: Chain, query: str, key: str, **params: int) -> list[Any]:
+    rows = page = chain.call(query, after=0, **params)["value"]
     while len(page) == QUERY_ITEMS_MAX:
-        page = chain.call(query, after=page[-1][key])["value"]
+        page = chain.call(query, after=page[-1][key], **params)["value"]
         rows = rows + page
     return list(rows)

@@ -8,6 +8,7 @@ from typing import Final, NamedTuple, TypeVar
 
 from node.backoffice.importer.activation_codes import Addressee
 from node.backoffice.importer.chain_facts import CoopFacts
+from node.backoffice.importer.general_accounts import NAME_BYTES_MAX, place_accounts
 from node.backoffice.importer.numbering import assign_numbers, is_kept
 from node.backoffice.importer.opening_balances import (
     MovedAccount,
@@ -47,9 +48,9 @@ from protocol.contracts.security.records import COLLATERAL_MAX, GUARANTEES_MAX
 from protocol.contracts.security.take_over import OldCollateral, OldGuarantee
 from protocol.contracts.shares import take_over as shares
 from protocol.contracts.treasury import take_over as treasury
-from protocol.contracts.treasury.general import GENERAL_CLASSES, GeneralClass
+from protocol.contracts.treasury.account_names import take_over_name
+from protocol.contracts.treasury.general import GENERAL_CLASSES
 from protocol.finance.schedule import ROWS_MAX
-from protocol.params import UINT32_MAX
 from protocol.types import Address
 
 T = TypeVar("T")
@@ -63,7 +64,6 @@ SECURITY_GAS: Final = 6_000
 FIRST_DAY: Final = date(1970, 1, 2)
 """The earliest day of joining that the chain knows."""
 MISFITS_SHOWN_MAX: Final = 20
-LINE_NAME_BYTES_MAX: Final = 64
 COLLATERAL_FILE: Final = "collateral.txt"
 """What the vault calls the description of a pledged thing."""
 
@@ -431,13 +431,14 @@ class Conversion:
         """Bring each general account under its old code; the surplus where the treasury keeps it."""
         self._totals[Chart.LOSS_ALLOWANCE] = sum([one.balance for one in self._list(Chart.LOSS_ALLOWANCE)])
         for ledger_class in GENERAL_CLASSES:
-            accounts = self._list(ledger_class)
-            subs = assign_numbers([one.code for one in accounts], 0, UINT32_MAX)
             balances: Counter[int] = Counter()
-            for account, own_sub in zip(accounts, subs, strict=True):
-                sub = 0 if ledger_class == GeneralClass.SURPLUS else own_sub
-                balances[sub] += account.balance
-                self._accounts.append(MovedAccount(account.code, ledger_class, sub, account.balance))
+            named = self._facts.account_names.get(ledger_class)
+            for account, sub, name in place_accounts(self._books, ledger_class, named):
+                if name:
+                    yield TakeOver(take_over_name.instruction(ledger_class, sub, name), CALL_GAS)
+                if account.balance:
+                    balances[sub] += account.balance
+                    self._accounts.append(MovedAccount(account.code, ledger_class, sub, account.balance))
             self._totals[ledger_class] = balances.total()
             for sub, balance in balances.items():
                 yield TakeOver(treasury.take_over_account.instruction(ledger_class, sub, balance), CALL_GAS)
@@ -458,7 +459,7 @@ class Conversion:
             fund = self._find(self._facts.funds, line.fund, _NO_FUND) or 0
             call = treasury.take_over_line.instruction(
                 fund,
-                shape_name(line.name, LINE_NAME_BYTES_MAX),
+                shape_name(line.name, NAME_BYTES_MAX),
                 line.amount,
                 line.spent,
                 self._facts.calendar.compute_year(count_days(self._day)),

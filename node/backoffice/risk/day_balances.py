@@ -5,18 +5,20 @@ journal rows after it, so it costs at most the rows of one month, and today cost
 """
 
 from bisect import bisect_left
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Callable, Iterator
 from typing import Final, NamedTuple, TypeAlias
 
 from node.common.errors import OperationError
 from node.common.i18n.message import Message, _
-from node.common.journal.postings import Posting, decode_posting, format_day, read_record
+from node.common.journal.postings import Posting, asset_of, decode_posting, format_day, read_record
 from node.store.state import StateView
 from node.store.store import Store
 from protocol import codec
-from protocol.contracts.ledger.accounts import ACCOUNT, TOTAL, Side
+from protocol.contracts.ledger.accounts import ACCOUNT, TOTAL, Side, compute_balance
 from protocol.contracts.ledger.months import find_closing
+from protocol.contracts.treasury.cut_off import CUT_OFF
+from protocol.contracts.treasury.years import LATE_DAYS, get_calendar
 from protocol.money import compute_day, compute_midnight, date_from_days, days_from_date, days_in_month
 from protocol.vm.view import View
 
@@ -51,6 +53,15 @@ class Sums(NamedTuple):
         )
 
 
+class CutOff(NamedTuple):
+    """What was posted to an account on a day, and belongs to a year that had ended. A credit is negative."""
+
+    account: bytes
+    loan: int
+    posted: int
+    debit: int
+
+
 class Books:
     """The books of a node at one block; valid as long as the state is open.
 
@@ -66,6 +77,7 @@ class Books:
         self.store, self.state, self.view, self.pulse = store, state, View(state), pulse
         self.genesis, self._base = store.genesis(), store.base()
         self._days: dict[int, int] = {}
+        self._cut_offs: dict[tuple[int, int], Counter[bytes]] = {}
         self.time = state.head.time_ms // 1_000
         self.first_day, self.last_day = self.find_day(self._base), self.find_day(state.height)
 
@@ -106,12 +118,45 @@ class Books:
         return found
 
     def list_balances(self, asset: int, day: int) -> Balances:
-        """Return the balance of each class at the end of a day.
+        """Return the balance of each class at the end of a day, with the cut-off of the last year's end.
 
         Raises:
             NoJournal: the day lies before what this node has.
         """
-        return {one: sums.compute_balance(one) for one, sums in self.sum_until(asset, day).items()}
+        found = Counter({one: sums.compute_balance(one) for one, sums in self.sum_until(asset, day).items()})
+        for account_class, debit in self.sum_late(asset, day).items():
+            found[account_class] += Sums(debit).compute_balance(account_class)
+        return dict(found)
+
+    def find_ended_year(self, day: int) -> int:
+        """Return the last business year that is over at the end of a day."""
+        return get_calendar(self.view).compute_year(day + 1) - 1
+
+    def sum_late(self, asset: int, day: int) -> Counter[int]:
+        """Return by class the debits less credits that were posted after a day for a year that had ended."""
+        sums = Counter[int]()
+        for key, late in LATE_DAYS.scan(self.view, asset, self.find_ended_year(day)):
+            __, __, posted, account_class = LATE_DAYS.parts(key)
+            if posted > day:
+                sums[account_class] += late.balance
+        return sums
+
+    def list_cut_off(self, asset: int, day: int) -> list[CutOff]:
+        """List the same by account and loan. Versions of `treasury` before 4 have noted only the classes."""
+        found = []
+        for key, late in CUT_OFF.scan(self.view, self.find_ended_year(day)) if day < self.last_day else ():
+            __, account, loan, posted = CUT_OFF.parts(key)
+            if late.balance and posted > day and asset_of(account) == asset:
+                found.append(CutOff(account, loan, posted, late.balance))
+        return found
+
+    def sum_cut_off(self, asset: int, day: int) -> Counter[bytes]:
+        """Return what the cut-off adds to the balance of each account at the end of a day."""
+        if (asset, day) not in self._cut_offs:
+            sums = self._cut_offs[asset, day] = Counter[bytes]()
+            for row in self.list_cut_off(asset, day):
+                sums[row.account] += compute_balance(row.account, row.debit, 0)
+        return self._cut_offs[asset, day]
 
     def sum_days(self, asset: int, first_day: int, last_day: int) -> dict[int, Sums]:
         """Add up the journal rows of some days by class; it does not look at the totals of the state.

@@ -51,8 +51,10 @@ def read_journal_entry(view: View, number: int) -> Content:
     """Return the content of a journal entry."""
     row = bookings.get_booking(view, number)
     entry = row.entry
+    # A scan needs no proof of absence. If a gateway withholds the date, the entry still shows its year.
+    day = next((one.day for __, one in bookings.VOUCHER_DAYS.scan(view, number)), 0)
     return Content(
-        row.requester, bookings.book.instruction(entry), entry.asset, entry.amount, entry.credit.holder
+        row.requester, bookings.make_request(entry, day), entry.asset, entry.amount, entry.credit.holder
     )
 
 

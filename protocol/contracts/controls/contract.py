@@ -131,6 +131,7 @@ VERSION_2: Final = replace(
         reversal_holds.REVERSAL_HOLDS,
         freezes.VOTED_FREEZES,
         shortages.REPORTED_SHORTAGES,
+        shortages.COUNTED_EXCESSES,
     ),
     methods=(
         *CONTRACT.methods,

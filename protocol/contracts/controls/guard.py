@@ -25,7 +25,12 @@ from protocol.vm.context import Context, check_capability
 from protocol.vm.contract import Contract, Method, Role, Signed
 from protocol.vm.kinds import ADDRESS
 
-_ALSO_FOR_PREPARERS: Final = ("treasury.request", "treasury.book", "bank.release_entry")
+_ALSO_FOR_PREPARERS: Final = (
+    "treasury.request",
+    "treasury.book",
+    "treasury.book_dated",
+    "bank.release_entry",
+)
 _PREPARED_FOR_THE_BOARD: Final = ("treasury.close_year", "surplus.plan")
 """Staff may file these, and a resolution still decides them."""
 _ALSO_FOR_THE_BOARD: Final = ("assets.set_cashier", "members.attest_kyc")

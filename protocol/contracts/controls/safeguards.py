@@ -23,7 +23,7 @@ from protocol.contracts.controls.records import CASH_CEILINGS, CashCeiling
 from protocol.contracts.controls.reversal_losses import count_spent_part
 from protocol.contracts.controls.roles import CASHIER, ELECTED, list_incompatible
 from protocol.contracts.controls.second_operator import check_pending, check_proposal, check_recovery
-from protocol.contracts.controls.shortages import clear_shortage
+from protocol.contracts.controls.shortages import add_excess, clear_shortage
 from protocol.contracts.controls.signed_contacts import record_signed_contacts
 from protocol.contracts.controls.stops import put_mark, put_stop
 from protocol.contracts.controls_rules import ControlsRules
@@ -125,9 +125,10 @@ def _confirm_for_founders(ctx: Context, _result: Value, account: Address, *_: Va
     RECOVERIES.put(ctx.view, RECOVERIES.key(account), replace(recovery, confirmed=True))
 
 
-def _note_count(ctx: Context, result: Value, cashier: Address, asset: int, *_: Value) -> None:
+def _note_count(ctx: Context, result: int, cashier: Address, asset: int, *_: Value) -> None:
     clear_slips(ctx, result, cashier, asset)
     clear_shortage(ctx.view, cashier, asset)
+    add_excess(ctx, asset, result)
 
 
 def _note_recovery(ctx: Context, is_recovered: Value, account: Address) -> None:

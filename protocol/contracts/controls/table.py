@@ -367,6 +367,7 @@ TABLE: Final[dict[str, Control]] = {
 UNGATED: Final[dict[str, tuple[str, ...]]] = {
     "treasury.request": (TREASURER, BOARD),
     "treasury.book": (TREASURER, BOARD),
+    "treasury.book_dated": (TREASURER, BOARD),
     "treasury.reject": (TREASURER, BOARD),
     "treasury.reject_booking": (TREASURER, BOARD),
     "lending.reject": (COMMITTEE,),

@@ -16,6 +16,7 @@ from protocol.contracts.controls.gate import Attempt, judge
 from protocol.contracts.controls.officers import Officers
 from protocol.contracts.controls.records import ID, Source
 from protocol.contracts.controls.roles import SECOND_OFFICERS, SUPERVISORS
+from protocol.contracts.controls.shortages import use_excess
 from protocol.contracts.controls.treasury_items import TreasuryItem, describe_item, read_approval
 from protocol.contracts.controls.treasury_requests import end_item, may_sign, sign_item
 from protocol.contracts.restrictions import is_stopped
@@ -37,10 +38,18 @@ def _request(ctx: Context, line: int, payee: Address, amount: int, document: byt
     return _file(ctx, officers, TreasuryItem(Source.PAYMENT, number))
 
 
-def _book(ctx: Context, *fields: Value) -> int:
+def _book(ctx: Context, *fields: Value, day: int | None = None) -> int:
     officers = Officers(ctx.view)
-    number = bookings.store_booking(ctx, from_value(bookings.Entry, fields), _is_preparing(ctx, officers))
+    number = bookings.store_booking(
+        ctx, from_value(bookings.Entry, fields), _is_preparing(ctx, officers), day
+    )
     return _file(ctx, officers, TreasuryItem(Source.JOURNAL_ENTRY, number))
+
+
+def _book_dated(
+    ctx: Context, asset: int, debit: Value, credit: Value, amount: int, document: bytes, day: int
+) -> int:
+    return _book(ctx, asset, debit, credit, amount, document, 0, day=day)
 
 
 def _is_preparing(ctx: Context, officers: Officers) -> bool:
@@ -71,16 +80,18 @@ def _file(ctx: Context, officers: Officers, item: TreasuryItem) -> int:
 
 def _approve(source: int, by_vote: Callable[[Context, int], int], ctx: Context, number: int) -> int:
     item, attempt = TreasuryItem(source, number), ctx.environment.attempt
-    state = item.read(ctx.view).state
-    if state == PaymentState.REJECTED:
-        fail(TreasuryError.STATE, "treasury.approve", PaymentState.REQUESTED, state)
+    row = item.read(ctx.view)
+    if row.state == PaymentState.REJECTED:
+        fail(TreasuryError.STATE, "treasury.approve", PaymentState.REQUESTED, row.state)
     if ctx.environment.system != GOV.name and not isinstance(attempt, Attempt):
         sign_item(ctx, item)
-    elif state == PaymentState.REQUESTED:
+    elif row.state == PaymentState.REQUESTED:
         if isinstance(attempt, Attempt):
             _carry_out(ctx, item, attempt)
         else:
             by_vote(ctx, number)
+        if not isinstance(row, Payment):
+            use_excess(ctx.view, row.entry)
         if found := item.find_request(ctx.view):  # A vote or another request has overtaken its own.
             requests.delete(ctx.enter(ID), *found)
             ctx.emit(Executed(found[0]))
@@ -135,6 +146,7 @@ def _request_once(ctx: Context, program: bytes, as_founding_board: bool) -> int:
 REPLACED: Final[dict[str, Callable[..., Value]]] = {
     "treasury.request": _request,
     "treasury.book": _book,
+    "treasury.book_dated": _book_dated,
     "treasury.approve": partial(_approve, Source.PAYMENT, spending.approve),
     "treasury.approve_booking": partial(_approve, Source.JOURNAL_ENTRY, bookings.approve_booking),
     "treasury.reject": partial(reject_item, Source.PAYMENT),

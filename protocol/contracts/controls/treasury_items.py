@@ -25,6 +25,7 @@ from protocol.contracts.controls.records import (
     Request,
     Source,
 )
+from protocol.contracts.controls.shortages import find_excess
 from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.stored import load_program
 from protocol.contracts.treasury import bookings, spending
@@ -143,7 +144,9 @@ def _describe_entry(view: View, entry: Entry) -> Act:
         holder = None  # The bank pays under its own mandate, and its statement will show whether it did.
     parties = () if holder is None else (holder,)
     duty = DutyKind.PAYMENT if parties or _is_set_off(entry) else DutyKind.RECORD
-    return Act(DutyKind.RESOLUTION if _is_write_off(entry) else duty, parties, entry.amount, entry.asset)
+    return Act(
+        DutyKind.RESOLUTION if _is_write_off(view, entry) else duty, parties, entry.amount, entry.asset
+    )
 
 
 def _is_set_off(entry: Entry) -> bool:
@@ -152,11 +155,11 @@ def _is_set_off(entry: Entry) -> bool:
     return entry.credit.class_ == Chart.OTHER_CLAIMS and not keeps_value
 
 
-def _is_write_off(entry: Entry) -> bool:
+def _is_write_off(view: View, entry: Entry) -> bool:
     """Return whether an entry gives up an investment, a teller's shortage or another claim."""
     debit, credit = entry.debit.class_, entry.credit.class_
     if credit == Chart.INVESTMENTS:
         return debit not in (*_MONEY, Chart.INVESTMENTS)
     if credit == Chart.OTHER_CLAIMS and entry.credit.holder is not None:
-        return debit not in (*_MONEY, Chart.SUSPENSE)
+        return debit not in _MONEY and entry.amount > find_excess(view, entry)
     return credit == Chart.OTHER_CLAIMS and debit >= _FIRST_RESULT_CLASS

@@ -55,8 +55,9 @@ from protocol.contracts.savings.records import (
     put_savings,
 )
 from protocol.contracts.savings.rules import SavingsRules
+from protocol.contracts.treasury.cut_off import note_accrued
 from protocol.contracts.treasury.taxes import TaxKind, open_tax_account
-from protocol.contracts.treasury.years import find_new_year, note_late
+from protocol.contracts.treasury.years import find_new_year
 from protocol.elections.decision import WHOLE_BP
 from protocol.finance.day_count import ACCRUAL_UNIT, POSITIONS_KEPT
 from protocol.money import Rounding, check_amount, date_from_days, days_from_date, mul_div
@@ -199,7 +200,7 @@ def _note_old_year(ctx: Context, account: Account, product: Product, fixed: Fixe
         if fixed is not None:
             earned += compute_difference(ctx.view, account, product, fixed, new_year)
         more = mul_div(max(earned - account.earned, 0), 1, ACCRUAL_UNIT, Rounding.HALF_EVEN)
-        note_late(ctx, product.asset, Chart.INTEREST_COST, Chart.INTEREST_PAYABLE, more)
+        note_accrued(ctx, *_accrual_keys(account.product, product), more)
 
 
 def _keep_rates(ctx: Context, number: int, before: Account, plain: Account, product: Product) -> Account:
@@ -301,7 +302,7 @@ def _settle_total(
     if new_year is not None:
         none, booked = [0] * len(product.floors), row.booked
         row = _grow_total(ctx, number, product, row, new_year, 0, (none, none))
-        note_late(ctx, product.asset, Chart.INTEREST_COST, Chart.INTEREST_PAYABLE, row.booked - booked)
+        note_accrued(ctx, *_accrual_keys(number, product), row.booked - booked)
     row = _grow_total(ctx, number, product, row, ctx.environment.day, gone, change)
     TOTALS.put(ctx.view, TOTALS.key(number), row)
 
@@ -338,9 +339,14 @@ def _add(bands: list[int], change: list[int]) -> tuple[int, ...]:
     return tuple(map(check_amount, map(add, bands, change)))
 
 
-def _book(ctx: Context, number: int, product: Product, more: int) -> None:
+def _accrual_keys(number: int, product: Product) -> tuple[bytes, bytes]:
+    """Return a product's accounts of interest expense and of interest payable."""
     cost = account_key(ADDRESS_OF, Chart.INTEREST_COST, product.asset, number)
-    owed = account_key(ADDRESS_OF, Chart.INTEREST_PAYABLE, product.asset, number)
+    return cost, account_key(ADDRESS_OF, Chart.INTEREST_PAYABLE, product.asset, number)
+
+
+def _book(ctx: Context, number: int, product: Product, more: int) -> None:
+    cost, owed = _accrual_keys(number, product)
     for name in (cost, owed):
         open_account(ctx.view, name)
     if more > 0:

@@ -49,7 +49,8 @@ from protocol.contracts.surplus.records import (
     payable_key,
     put_plan,
 )
-from protocol.contracts.treasury.closing import post_closed
+from protocol.contracts.treasury.closing import closed_key, post_closed
+from protocol.contracts.treasury.cut_off import note_accrued
 from protocol.contracts.treasury.funds import Funded, fund_balance, open_fund
 from protocol.contracts.treasury.general import GeneralClass
 from protocol.contracts.treasury.records import BY_BOARD, YEARS, get_fund, surplus_key
@@ -59,7 +60,6 @@ from protocol.contracts.treasury.years import (
     find_retained,
     find_year_end,
     get_calendar,
-    note_late,
 )
 from protocol.elections.decision import WHOLE_BP
 from protocol.errors import Code
@@ -281,9 +281,8 @@ def declare(
 
 def _post_entry(ctx: Context, plan: int, terms: Terms, entry: Entry) -> None:
     view, asset = ctx.view, terms.asset
-    if entry.debit == INTEREST_COST or entry.credit == Chart.COST_CLOSED:
-        note_late(ctx, asset, entry.debit, entry.credit, entry.amount, terms.year)
     if entry.credit == Chart.COST_CLOSED:
+        note_accrued(ctx, surplus_key(asset), closed_key(asset, entry.credit), entry.amount, terms.year)
         post_closed(ctx, asset, Chart.COST_CLOSED, -entry.amount)
         return
     is_cost = entry.debit == INTEREST_COST
@@ -293,6 +292,8 @@ def _post_entry(ctx: Context, plan: int, terms: Terms, entry: Entry) -> None:
         if entry.credit == Chart.DUE_TO_MEMBERS
         else open_fund(view, entry.fund, asset)
     )
+    if is_cost:
+        note_accrued(ctx, debit, credit, entry.amount, terms.year)
     open_account(view, debit)
     open_account(view, credit)
     post(

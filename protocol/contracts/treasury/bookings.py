@@ -7,17 +7,19 @@ From version 3 on, one side may be a bank account, a till or a teller's shortage
 
 from typing import Annotated, Final, TypeAlias
 
+from protocol.codec import Value
 from protocol.contracts import auth, sched
+from protocol.contracts.bank_links import Day
 from protocol.contracts.ledger.accounts import (
     AccountName,
     account_key,
     get_account,
 )
 from protocol.contracts.ledger.books import find_balance, list_balances
-from protocol.contracts.ledger.chart import Chart
+from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.members.records import BOARD
-from protocol.contracts.treasury import cash_entries
-from protocol.contracts.treasury.errors import TreasuryError
+from protocol.contracts.treasury import cash_entries, cut_off
+from protocol.contracts.treasury.errors import BookkeepingError, TreasuryError
 from protocol.contracts.treasury.general import GeneralClass, general_key, open_general
 from protocol.contracts.treasury.records import (
     APPROVALS_MAX,
@@ -33,7 +35,13 @@ from protocol.contracts.treasury.records import (
 )
 from protocol.contracts.treasury.rules import TreasuryRules
 from protocol.contracts.treasury.spending import PAY_DUE_GAS, count_approvals_needed
-from protocol.contracts.treasury.years import find_retained, find_year, note_late
+from protocol.contracts.treasury.years import (
+    find_newest_closed,
+    find_retained,
+    find_year,
+    get_calendar,
+    note_late,
+)
 from protocol.errors import CallFailed, Code
 from protocol.types import Address
 from protocol.vm.context import Context, QueryContext, fail
@@ -98,9 +106,16 @@ class Counter(Record):
     bookings: Uint48
 
 
+class VoucherDay(Record):
+    """The date of a journal entry's voucher. No record: the entry counts from its posting."""
+
+    day: Day
+
+
 OPEN_BOOKINGS: Final = Index(12, "open_booking", (), lambda _, booking: () if booking.is_open else None)
 BOOKINGS: Final = Table(ID, 11, "booking", (uint_key("booking", 48),), Booking, (OPEN_BOOKINGS,))
 BOOKING_COUNTER: Final = Table(ID, 13, "booking_counter", (), Counter)
+VOUCHER_DAYS: Final = Table(ID, 136, "voucher_day", (uint_key("booking", 48),), VoucherDay)
 
 
 @event(ID, 8, zh="{booking}号记账申请：{state}")
@@ -128,7 +143,21 @@ def book(ctx: Context, entry: Inline[Entry]) -> BookingId:
     return store_booking(ctx, entry, is_preparer=False)
 
 
-def store_booking(ctx: Context, entry: Entry, is_preparer: bool) -> int:
+@method(ID, 137, Signed(), gas=60, zh="申请按{day}的凭证记账{amount}：借方{debit}，贷方{credit}")
+def book_dated(
+    ctx: Context,
+    asset: AssetId,
+    debit: Side,
+    credit: Side,
+    amount: Positive,
+    document: Annotated[Hash, "the voucher"],
+    day: Annotated[Day, "of the voucher, in this year or in the last one while that is open"],
+) -> BookingId:
+    """Request a journal entry that counts for the year of its voucher's date; returns its number."""
+    return store_booking(ctx, Entry(asset, debit, credit, amount, document, 0), is_preparer=False, day=day)
+
+
+def store_booking(ctx: Context, entry: Entry, is_preparer: bool, day: int | None = None) -> int:
     """Store a journal entry. An officer whom `controls` lets prepare entries needs no further role."""
     view, actor = ctx.view, ctx.actor
     assert actor is not None, "the capability asks for an actor"
@@ -146,6 +175,11 @@ def store_booking(ctx: Context, entry: Entry, is_preparer: bool) -> int:
         fail(Code.POLICY_UNMET, "ledger.authority", None, debtor)
     _check_now(ctx, entry)
     number = BOOKING_COUNTER.count_up(view, "bookings")
+    if day is not None:
+        _check_day(ctx, entry.asset, day)
+        VOUCHER_DAYS.put(view, VOUCHER_DAYS.key(number), VoucherDay(day))
+        year = get_calendar(view).compute_year(day)
+        entry = replace(entry, year=year if year < find_year(ctx) else 0)
     _put(ctx, number, Booking(entry, actor))
     return number
 
@@ -212,7 +246,7 @@ def post_booking(ctx: Context, booking: BookingId) -> State:
         fail(TreasuryError.TOO_EARLY, "treasury.due", row.due, now)
     if TreasuryRules.of(ctx).entries_lapse:
         try:
-            _check_now(ctx, row.entry)
+            _check_now(ctx, row.entry, find_day(ctx.view, booking))
         except CallFailed as refusal:
             if refusal.code == Code.GAS:
                 raise
@@ -244,10 +278,20 @@ def _find_key(ctx: Context, asset: int, side: Side) -> bytes:
     return account_key(side.holder, Chart.FREE_BALANCE, asset)
 
 
-def _check_now(ctx: Context, entry: Entry) -> None:
+def _check_day(ctx: Context, asset: int, day: int) -> None:
+    year = get_calendar(ctx.view).compute_year(min(day, ctx.environment.day))
+    if day > ctx.environment.day or year < find_year(ctx) - 1:
+        fail(BookkeepingError.VOUCHER_DAY, "treasury.voucher_day")
+    if year <= find_newest_closed(ctx.view, asset):
+        fail(TreasuryError.YEAR_CLOSED, "treasury.year_closed", None, year)
+
+
+def _check_now(ctx: Context, entry: Entry, day: int = 0) -> None:
     """Check what may change while a booking waits: its year is open, the indivisible reserve covers a loss
     alone, no debt or claim is overpaid, and a bank account or a till has the money."""
     view = ctx.view
+    if day:
+        _check_day(ctx, entry.asset, day)
     last_year = find_year(ctx) - 1
     if entry.year not in (0, last_year):
         fail(TreasuryError.TERMS, "treasury.booking_year", last_year, entry.year)
@@ -272,13 +316,16 @@ def _check_now(ctx: Context, entry: Entry) -> None:
 
 
 def _post(ctx: Context, number: int, row: Booking) -> int:
-    view, entry = ctx.view, row.entry
-    _check_now(ctx, entry)
+    view, entry, day = ctx.view, row.entry, find_day(ctx.view, number)
+    _check_now(ctx, entry, day)
     debit, credit = _find_key(ctx, entry.asset, entry.debit), _find_key(ctx, entry.asset, entry.credit)
     open_general(view, debit)
     open_general(view, credit)
-    cash_entries.post_entry(ctx, debit, credit, entry.amount, number.to_bytes(6, "big"))
-    if entry.year:
+    if entry.year and not day:
+        day = get_calendar(view).compute_last_day(entry.year)
+    with cut_off.dated(ctx, day or ctx.environment.day, PostingCode.BOOKED):
+        cash_entries.post_entry(ctx, debit, credit, entry.amount, number.to_bytes(6, "big"))
+    if entry.year and not TreasuryRules.of(ctx).cut_off:
         note_late(ctx, entry.asset, entry.debit.class_, entry.credit.class_, entry.amount)
     return _put(ctx, number, replace(row, state=PaymentState.PAID))
 
@@ -294,6 +341,24 @@ def get_booking(view: View, number: int) -> Booking:
     return BOOKINGS.need(
         view, BOOKINGS.key(number), TreasuryError.UNKNOWN_BOOKING, "treasury.booking", number
     )
+
+
+def find_day(view: View, number: int) -> int:
+    """Return the date of a journal entry's voucher, or 0 if it has none. It costs no gas."""
+    row = VOUCHER_DAYS.peek(view, VOUCHER_DAYS.key(number))
+    return 0 if row is None else row.day
+
+
+def make_request(entry: Entry, day: int) -> Value:
+    """Return the call that requests an entry, with the date of its voucher unless that is 0."""
+    if not day:
+        return book.instruction(entry)
+    return book_dated.instruction(entry.asset, entry.debit, entry.credit, entry.amount, entry.document, day)
+
+
+def read_request(view: View, number: int) -> Value:
+    """Return the call that requested a journal entry, which is what its approvers read."""
+    return make_request(get_booking(view, number).entry, find_day(view, number))
 
 
 class BookingAnswer(Record):
@@ -315,3 +380,9 @@ def query_bookings(ctx: QueryContext, after: After[BookingId]) -> Page[BookingAn
     """List the journal entries awaiting approval or the end of their delay, oldest first."""
     page = BOOKINGS.page(ctx.view, OPEN_BOOKINGS, after=() if after is None else (after,))
     return tuple([BookingAnswer(booking, row) for (booking,), row in page])
+
+
+@query(ID)
+def query_voucher_day(ctx: QueryContext, booking: BookingId) -> Day | None:
+    """Return the date of a journal entry's voucher."""
+    return find_day(ctx.view, booking) or None

@@ -85,9 +85,14 @@ def close_year(ctx: Context, asset: AssetId, year: Year) -> Balance:
     return income - cost
 
 
+def closed_key(asset: int, account_class: int) -> bytes:
+    """Return the account of class 4990 or 5990."""
+    return account_key(ADDRESS_OF, account_class, asset)
+
+
 def post_closed(ctx: Context, asset: int, account_class: int, gain: int) -> None:
     """Add to the surplus, or take from it below 0, against class 4990 or 5990."""
-    closed, surplus = account_key(ADDRESS_OF, account_class, asset), surplus_key(asset)
+    closed, surplus = closed_key(asset, account_class), surplus_key(asset)
     open_account(ctx.view, surplus)
     if gain:
         open_account(ctx.view, closed)

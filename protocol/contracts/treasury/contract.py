@@ -4,6 +4,7 @@ from dataclasses import replace
 from typing import Final
 
 from protocol.contracts.treasury import (
+    account_names,
     bookings,
     closing,
     cut_off,
@@ -14,7 +15,7 @@ from protocol.contracts.treasury import (
     value_dates,
     years,
 )
-from protocol.contracts.treasury.errors import CashEntryError, TreasuryError
+from protocol.contracts.treasury.errors import BookkeepingError, CashEntryError, TreasuryError
 from protocol.contracts.treasury.records import COUNTER, FUNDS, ID, LINES, PAYMENTS, STREAMS, TIERS, YEARS
 from protocol.vm.contract import Contract
 from protocol.vm.events import event_types
@@ -120,9 +121,19 @@ VERSION_3: Final = replace(
 VERSION_4: Final = replace(
     VERSION_3,
     version=4,
+    methods=(
+        *VERSION_3.methods,
+        account_names.name_account,
+        account_names.take_over_name,
+        bookings.book_dated,
+    ),
+    queries=(*VERSION_3.queries, account_names.query_account_names, bookings.query_voucher_day),
+    errors=(*VERSION_3.errors, *BookkeepingError.types()),
     tables=(
         *VERSION_3.tables,
         cut_off.CUT_OFF,
+        account_names.ACCOUNT_NAMES,
+        bookings.VOUCHER_DAYS,
         value_dates.MOVED_DATES,
         value_dates.MOVED_DATE_COUNTER,
     ),

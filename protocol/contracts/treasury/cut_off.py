@@ -11,7 +11,7 @@ from contextlib import contextmanager
 from typing import Any, Final
 
 from protocol import codec
-from protocol.contracts.ledger.accounts import Side
+from protocol.contracts.ledger.accounts import AccountName, Side
 from protocol.contracts.treasury.records import ID
 from protocol.contracts.treasury.rules import TreasuryRules
 from protocol.contracts.treasury.years import (
@@ -20,6 +20,7 @@ from protocol.contracts.treasury.years import (
     find_newest_closed,
     find_year,
     get_calendar,
+    note_late,
     note_late_class,
 )
 from protocol.vm.context import Context
@@ -54,6 +55,18 @@ def note(ctx: Context, day: int, account: bytes, debit: int, loan: int = 0) -> N
     for year in list_years(ctx, asset, day) if debit else ():
         note_late_class(ctx, asset, year, account_class, debit)
         add_late(ctx.view, CUT_OFF, CUT_OFF.key(year, account, loan, ctx.environment.day), debit)
+
+
+def note_accrued(ctx: Context, debit: bytes, credit: bytes, amount: int, year: int = 0) -> None:
+    """Count an accrual of today for an earlier year, by default the last one, even if that is closed.
+
+    Before the rule `cut_off`, only the two classes are noted.
+    """
+    debited, credited, running = AccountName.from_key(debit), AccountName.from_key(credit), find_year(ctx)
+    note_late(ctx, debited.asset, debited.class_, credited.class_, amount, year)
+    for ended in range(year or running - 1, running) if amount and TreasuryRules.of(ctx).cut_off else ():
+        for account, signed in ((debit, amount), (credit, -amount)):
+            add_late(ctx.view, CUT_OFF, CUT_OFF.key(ended, account, 0, ctx.environment.day), signed)
 
 
 def note_leg(ctx: Context, day: int, debit: bytes, credit: bytes, amount: int) -> None:

@@ -100,3 +100,21 @@ class CashEntryError(ContractError):
         ("银行存款或现金箱余额不足。", "账面余额为 {limit}，本次要减去 {actual}。",
          "请核对金额，或先把已收到的款项入账。"))
     # fmt: on
+
+
+class BookkeepingError(ContractError):
+    """Why the name of an account or the date of a voucher is refused (version 4)."""
+
+    # fmt: off
+    ACCOUNT_NAME = (2050, Retry.CHANGE,
+        ("Only income and expense accounts can be named, and the name must not be empty.",
+         "Enter a name, and choose a general ledger account such as 4090 or 5020."),
+        ("只有收入和费用科目可以命名，且名称不能为空。", "请填写名称，并选择 4090 或 5020 等科目。"))
+    NAME_TAKEN = (2051, Retry.CHANGE,
+        ("Another account already has this name.", "Use that account, or choose another name."),
+        ("已有其他科目使用这个名称。", "请使用该科目，或另选名称。"))
+    VOUCHER_DAY = (2052, Retry.CHANGE,
+        ("A voucher cannot be dated in the future or before the previous financial year.",
+         "Correct the date of the voucher."),
+        ("凭证日期不能晚于今天，也不能早于上一会计年度。", "请更正凭证日期。"))
+    # fmt: on

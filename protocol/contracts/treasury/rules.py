@@ -44,3 +44,13 @@ class TreasuryRules(RuleSet, contract=20):
         "Tax on interest, on dividends and on new charges is credited to a sub-account of its own.",
         for_members=False,
     )
+    named_accounts = since(
+        4,
+        "The board can name income and expense accounts, and an import keeps their names.",
+        method="name_account",
+    )
+    dated_vouchers = since(
+        4,
+        "A journal entry counts for the year of its voucher's date, whenever it is approved.",
+        method="book_dated",
+    )

@@ -34,6 +34,7 @@ TAKE_OVERS = (
     "treasury.take_over_account",
     "treasury.take_over_fund",
     "treasury.take_over_line",
+    "treasury.take_over_name",
 )
 
 
@@ -125,6 +126,8 @@ class OldBooks:
         self._add(
             "assets.take_over_cash", holder=self.history.coop.bank.address, is_custodian=True, amount=cash
         )
+        if self.history.has_method("treasury.take_over_name"):
+            self._add("treasury.take_over_name", class_=Chart.EXPENSES, sub=118, name="Salaries")
         self._add("treasury.take_over_fund", fund=1, balance=fund)
         self._add("treasury.take_over_line", fund=1, amount=fund, spent=0, owner="")
         self.totals.update({Chart.BANK: cash, Chart.FUNDS: -fund})

@@ -64,18 +64,22 @@ def open_stream(history):
     )
 
 
-@moves.add("book", "approve_booking", "reject_booking", weight=3)
+@moves.add("book", "book_dated", "approve_booking", "reject_booking", weight=3)
 def book(history):
     pick, (year, *_) = history.pick, date_from_days(history.today)
     debit, credit = [(pick(*GeneralClass.words()), 0, None) for _ in range(2)]
     income, to_member = (GeneralClass.OTHER_INCOME, 0, None), (Chart.FREE_BALANCE, 0, history.member())
     bank, till = (Chart.BANK, 0, history.coop.bank.address), history.coop.till.address
     held = pick(bank, (Chart.CASH, 0, till), (Chart.OTHER_CLAIMS, 0, till))
+    method, when = pick(
+        ("treasury.book", {"year": pick(0, 0, year - 1)}),
+        ("treasury.book_dated", {"day": history.today - pick(0, 3, 40, 200)}),
+    )
     booking = history.call(
-        "treasury.book",
+        method,
         by=history.officer("treasurer"),
         asset=1,
-        year=pick(0, 0, year - 1),
+        **when,
         debit=pick(debit, (GeneralClass.OTHER_CLAIMS, 0, None), bank),
         credit=pick(credit, income, income, to_member, held),
     )
@@ -94,6 +98,14 @@ def earn_every_year(history):
         for approver in list_holders(history, "treasurer") if booking else ():
             history.call("treasury.approve_booking", by=approver, booking=booking)
         yield 120 * DAY
+
+
+@moves.add("name_account", weight=0.2)
+def name_account(history):
+    pick = history.pick
+    history.call(
+        "treasury.name_account", asset=1, class_=pick(4090, 5020), sub=pick(0, 1), name=pick("Rent", "Audit")
+    )
 
 
 @moves.add("close_year")

@@ -126,6 +126,20 @@ def test_a_shortage_is_repaid_or_found_again_and_only_the_board_writes_it_off(co
     assert_issued_is_money(coop)
 
 
+@pytest.mark.parametrize(
+    ("excess", "first_entry"),
+    [(0, None), (899_99, None), (0, (EXPENSES, SUSPENSE)), (900_00, (SUSPENSE, INCOME))],
+    ids=["empty", "too small", "filled from expenses", "taken as income"],
+)
+def test_suspense_clears_a_shortage_only_up_to_the_counted_excess(coop, excess, first_entry):
+    coop.checked(TILL, count(FLOAT - 900_00))
+    coop.checked(TILL, count(FLOAT - 900_00 + excess, FLOAT - 900_00))
+    if first_entry:
+        assert post(coop, *first_entry, 900_00).results == (PaymentState.PAID,)
+    assert post(coop, SUSPENSE, SHORTAGE, 900_00).results == (PaymentState.REQUESTED,)
+    assert shortage(coop) == 900_00
+
+
 def test_a_refusal_tells_no_member_whether_a_teller_has_a_shortage(coop):
     member = coop.members[20]
     own = (2010, 0, member.address)

@@ -21,6 +21,7 @@ from protocol.contracts.policies import LeafTag, compute_address
 from protocol.contracts.savings.records import ACCOUNTS_MAX
 from protocol.contracts.security.take_over import OldGuarantee
 from protocol.contracts.shares.take_over import take_over as take_over_shares
+from protocol.contracts.treasury.account_names import take_over_name
 from protocol.contracts.treasury.errors import TreasuryError
 from protocol.contracts.treasury.take_over import take_over_account, take_over_fund, take_over_line
 from protocol.errors import Code, Rejected
@@ -243,7 +244,8 @@ def test_a_part_runs_once_in_order_and_only_if_it_stands_under_the_root(world: N
 
 def test_take_over_methods_open_to_parts_alone_and_parts_to_nothing_else(world: Newcomer) -> None:
     dormant = members.take_over_dormant(15, CUT_OVER)
-    calls = {call[:2]: call for part in (*PARTS, (dormant,)) for call in part}
+    named = take_over_name.instruction(5020, 118, "Salaries")
+    calls = {call[:2]: call for part in (*PARTS, (dormant, named)) for call in part}
     assert set(calls) == {key for key, (_, one) in LATEST.methods.items() if OPENING in one.capabilities}
     assert fail_part(world, members.set_rules(COOP, 0, 0, 0, 0, True))[0] == Code.ROLE
     for call in calls.values():

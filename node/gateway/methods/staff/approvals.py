@@ -407,7 +407,7 @@ def _add_filing(at: StateAtTime, record: Record) -> Record:
         return replace(record, maker=item.maker, filed=item.filed, program=item.program, stakes=item.stakes)
     if record.source in (PAYMENT, JOURNAL) and not record.program:
         row = TreasuryItem(SOURCE_NUMBERS[record.source], record.number).read(at.view)
-        return replace(record, maker=row.requester, program=encode_spending(row))
+        return replace(record, maker=row.requester, program=encode_spending(at.view, record.number, row))
     return record
 
 

@@ -36,7 +36,7 @@ RANKS = {
         bank.add_employer bank.change_employer bank.end_employer
         savings.create_product savings.set_rates credit.set_table security.set_limits security.set_kind
         audit.engage audit.end audit.settle audit.set_limit surplus.declare
-        shares.create_class shares.set_terms
+        shares.create_class shares.set_terms treasury.name_account
         registry.resume registry.adopt registry.set_parameter treasury.create_fund treasury.transfer
         treasury.approve treasury.stop_stream treasury.close_year treasury.set_year_month opening.stop
         sched.retry_any teller.write_off bank.link_account bank.change_account

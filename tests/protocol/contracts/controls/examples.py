@@ -151,6 +151,7 @@ def list_examples(coop, made, who):
         "shares.decline_transfer": (number[made.lost], 1),
         "treasury.approve": (made.payment,),
         "treasury.approve_booking": (made.booking,),
+        "treasury.book_dated": (1, expense, (2010, 0, puppet.address), share, DOC, coop.today),
         "treasury.book": (1, expense, (2010, 0, puppet.address), share, DOC, 0),
         "treasury.reject": (made.payment,),
         "treasury.reject_booking": (made.booking,),

@@ -15,6 +15,7 @@ from pathlib import Path, PurePosixPath
 from typing import Final, NamedTuple
 
 from node.common.i18n.vocabulary import LICENSED
+from node.gateway.page_constants import fill_constants
 from node.gateway.page_methods import fill_descriptions
 from node.gateway.page_script import LATER, join_later, join_modules, strip_layout
 
@@ -80,6 +81,7 @@ def load_page(folder: Path = FOLDER) -> Page:
         name: text for name, text in _read_texts(folder).items() if not name.startswith((_IMPORTER, _STAFF))
     }
     modules = {name: texts.pop(name) for name in list(texts) if name.endswith(".js") and name != "sw.js"}
+    modules = fill_constants(modules)
     later = {name: modules.pop(name) for name in list(modules) if name.startswith(_FETCHED_LATER)}
     texts |= {
         LATER: join_later(later),
@@ -106,7 +108,7 @@ def load_staff_page(folder: Path = FOLDER) -> Page:
     styles = ["style.css", f"{_STAFF}style.css", f"{_STAFF}print.css", *of_screens]
     files = {
         "index.html": texts[f"{_STAFF}index.html"],
-        "main.js": join_modules(modules, f"{_STAFF}main.js"),
+        "main.js": join_modules(fill_constants(modules), f"{_STAFF}main.js"),
         "style.css": strip_layout("".join([texts[name] for name in styles])),
         "icon.svg": texts["icon.svg"],
     }
@@ -126,7 +128,7 @@ def load_books_page() -> dict[str, bytes]:
     modules = {name: text for name, text in texts.items() if name.endswith(".js") and name != "sw.js"}
     served = {
         "/": texts[f"{_IMPORTER}index.html"],
-        "/main.js": join_modules(modules, f"{_IMPORTER}main.js"),
+        "/main.js": join_modules(fill_constants(modules), f"{_IMPORTER}main.js"),
         "/style.css": texts["style.css"] + texts[f"{_IMPORTER}style.css"],
         "/icon.svg": texts["icon.svg"],
     }

@@ -5,13 +5,12 @@ import re
 import pytest
 
 from node.client.describe.labels import say_role
-from node.client.filing import HELD_BACK
 from node.client.json_values import camel, choice_json
 from node.gateway.methods.loan import SECURED
+from node.gateway.page_constants import fill_constants
 from node.gateway.page_files import FOLDER, load_books_page, load_page
 from node.gateway.page_script import LATER
 from node.gateway.pages import pack
-from protocol.contracts.charging.records import Occasion
 from protocol.contracts.lending.records import LoanStatus
 from protocol.contracts.settlement.plan import Statement
 from protocol.contracts.voting.records import ProposalState
@@ -153,8 +152,17 @@ def test_o9_the_page_calls_nothing_that_the_oldest_browsers_it_names_lack():
 
 
 def test_numbers_in_the_scripts_are_those_of_the_contracts():
-    assert f"HELD_BACK = {[int(code) for code in HELD_BACK]};" in SCRIPTS["act.js"]
-    assert f"CASH_OUT = {Occasion.CASH_OUT};" in CODE and f"DISBURSEMENT = {Occasion.DISBURSEMENT};" in CODE
+    def fill(code):
+        modules = {"constants.js": SCRIPTS["constants.js"], "a.js": f"from './constants.js'; {code}"}
+        return fill_constants(modules)["constants.js"].splitlines()[1:]
+
+    assert fill("MemberStatus.DECEASED, Code.ROLE") == [
+        "export const Code = { ROLE: 38 };",
+        "export const MemberStatus = { DECEASED: 7 };",
+    ]
+    with pytest.raises(AttributeError, match="DEAD"):
+        fill("MemberStatus.DEAD")
+    assert b"KYC_VALID_DAYS: 1098" in load_books_page()["/main.js"]
 
 
 def test_leaving_has_its_texts():

@@ -26,6 +26,7 @@ V = TypeVar("V", Details, Contacts)
 RECORD_BYTES_MAX: Final = 8 * 1024
 """Of a record, of contact details, and of an entry that the member signs."""
 CHANGES_MAX: Final = 20
+STAFF_NUMBER_CHARS_MAX: Final = 32
 NOTE_CHARS_MAX: Final = 2_000
 ATTACHMENT_BYTES_MAX: Final = 2 * 1024 * 1024
 ITEM_BYTES_MAX: Final = ATTACHMENT_BYTES_MAX + RECORD_BYTES_MAX

@@ -10,13 +10,12 @@ from typing import Final, NamedTuple
 
 import msgspec
 
+from node.backoffice.directory.items import STAFF_NUMBER_CHARS_MAX
 from node.backoffice.directory.reading import Files
 from node.wallet.kyc_vault import plain_number
 from protocol.contracts.directory.entries import find_entry
 from protocol.contracts.directory.records import EntryKind
 from protocol.types import Address
-
-STAFF_NUMBER_CHARS_MAX: Final = 32
 
 _AS_DECIMAL: Final = re.compile(r"([0-9]+)[.,]0{1,2}")
 

@@ -5,8 +5,8 @@ from typing import Any
 
 from cyclopts import App
 
+from node.backoffice.directory.items import STAFF_NUMBER_CHARS_MAX
 from node.backoffice.payroll.staff_numbers import (
-    STAFF_NUMBER_CHARS_MAX,
     is_staff_number,
     read_entry,
     write_entry,

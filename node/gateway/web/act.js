@@ -3,6 +3,7 @@
 import { formatAddress } from './address.js';
 import { decodeBody, encodeBody, readText, sentence, signedContent } from './calls.js';
 import { encode, hex, unhex } from './codec.js';
+import { Code, ControlsError, Limit } from './constants.js';
 import { button, closeSheet, openSheet, signButton } from './controls.js';
 import { h, reload } from './dom.js';
 import { date, spellAmount, t } from './i18n.js';
@@ -18,11 +19,9 @@ import { weave } from './weave.js';
 
 const LIFE_SECONDS = 480;
 const GAS_SPARE = 10_000;
-const TX_GAS_MAX = 2_000_000;
 const TRIAL_GAS_BOUGHT = 200_000;
 /** The codes of calls that need more officers, or a waiting period. */
-export const HELD_BACK = [5201, 5202];
-const NO_ROLE = 38;
+export const HELD_BACK = [ControlsError.SIGNATURES, ControlsError.WAIT];
 
 /** Run calls without a signature; returns the receipt that they would get, and the terms of their gas. */
 export async function trial(calls) {
@@ -33,7 +32,7 @@ export async function trial(calls) {
     head: ['chain_getHeader'],
   });
   const gasPrice = fee?.price ?? 0;
-  const free = Math.min(account.freeGas, TX_GAS_MAX);
+  const free = Math.min(account.freeGas, Limit.TX_GAS);
   const most = Math.max(Math.floor(free * 0.9), gasPrice ? TRIAL_GAS_BOUGHT : GAS_SPARE);
   const until = Math.floor(head.time / 1000) + LIFE_SECONDS;
   const receipt = await call('tx_simulate', { tx: hex(encodeBody({ calls, until, gas: most, gasPrice })) });
@@ -75,9 +74,9 @@ export async function act(calls, slip = {}) {
   await meet();
   if (me.unsettled) return askAgain();
   const { receipt, fee, ...gas } = await trial(calls);
-  if ([...HELD_BACK, NO_ROLE].includes(receipt.code)) {
+  if ([...HELD_BACK, Code.ROLE].includes(receipt.code)) {
     const part = await import('./oversight/filing.js');
-    if (await part?.offerFiling(calls, slip, receipt.code === NO_ROLE)) return;
+    if (await part?.offerFiling(calls, slip, receipt.code === Code.ROLE)) return;
   }
   await mustSucceed(receipt);
   offer(encodeBody({ calls, until: me.coop.time + LIFE_SECONDS, ...gas, memo: slip.memo }), { ...slip, fee });

@@ -1,9 +1,6 @@
 // Fetches the part of the page that shows charges, and only in a co-op that has one on the action.
 import { Refused, ask } from './rpc.js';
 
-export const CASH_OUT = 3;
-export const DISBURSEMENT = 5;
-
 export async function findCharges(on) {
   const { charges } = await ask({ 'charges?': ['charges_inForce'] });
   if (!charges?.some((one) => one.on === on)) return null;

@@ -1,6 +1,6 @@
 // The charges on a withdrawal or a loan, as a member reads them before signing.
 import { act } from '../act.js';
-import { CASH_OUT, DISBURSEMENT } from '../charges.js';
+import { Occasion } from '../constants.js';
 import { addTexts, t } from '../i18n.js';
 import { me } from '../me.js';
 import { price } from '../money.js';
@@ -21,7 +21,7 @@ const itemise = (items) =>
 
 /** Offer a withdrawal for signing, together with its charges if this amount has any. */
 export async function offerWithdrawal(values, { names }) {
-  const { total, items } = await fetchQuote(CASH_OUT, values.amount, null);
+  const { total, items } = await fetchQuote(Occasion.CASH_OUT, values.amount, null);
   const charges = BigInt(total);
   if (!charges) return act([['assets.cash_out', values]], { names });
   return act([['assets.cash_out_with_charges', { ...values, charges }]], {
@@ -32,6 +32,6 @@ export async function offerWithdrawal(values, { names }) {
 
 /** Returns a view of the charges that the fee of a loan includes. */
 export async function fetchLoanCharges(principal, product) {
-  const { items } = await fetchQuote(DISBURSEMENT, principal, product);
+  const { items } = await fetchQuote(Occasion.DISBURSEMENT, principal, product);
   return () => items.length > 0 && [hint(t('charges.inFee')), facts(...itemise(items))];
 }

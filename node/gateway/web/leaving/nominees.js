@@ -4,6 +4,7 @@ import { act } from '../act.js';
 import { findAddress, parseAddress } from '../address.js';
 import { sentence } from '../calls.js';
 import { encode, hex, random, unhex } from '../codec.js';
+import { DirectoryEntry, Limit } from '../constants.js';
 import { askButton, button, closeSheet, signButton, textField } from '../controls.js';
 import { download } from '../dom.js';
 import { holder } from '../holder.js';
@@ -14,11 +15,7 @@ import { card, hint, row, rows } from '../parts.js';
 import { Refused, call } from '../rpc.js';
 import { digest } from '../sha256.js';
 
-const NOMINEES_MAX = 8;
-const TEXT_BYTES_MAX = 200;
 const WHOLE_BP = 10_000;
-/** The kind of the entry in the member's file. */
-const NOMINEES = 7;
 const NO_DIRECTORY = ['directory.not_here', 'directory.no_file', 'rpc.not_yours'];
 
 /** Who is entered so far, and the list that was last offered for signing. Neither outlives the page. */
@@ -44,8 +41,8 @@ const countLeft = () => entered.reduce((left, one) => left - one.shareBp, WHOLE_
 const oneLine = (text) => text.replace(/[\s\p{Cc}]+/gu, ' ').trim();
 
 const fields = () => [
-  textField('name', t('leaving.name'), TEXT_BYTES_MAX, true),
-  textField('details', t('leaving.details'), TEXT_BYTES_MAX),
+  textField('name', t('leaving.name'), Limit.NOMINEE_TEXT_BYTES, true),
+  textField('details', t('leaving.details'), Limit.NOMINEE_TEXT_BYTES),
   {
     name: 'share',
     label: t('leaving.share'),
@@ -90,7 +87,10 @@ async function upload(list) {
   }
 }
 
-const file = (previous, commitment) => ['directory.set_own_entry', { kind: NOMINEES, previous, commitment }];
+const file = (previous, commitment) => [
+  'directory.set_own_entry',
+  { kind: DirectoryEntry.NOMINEES, previous, commitment },
+];
 
 /** The list in the directory, if it is the one that is signed. */
 export function readKept(nomination, kept) {
@@ -142,7 +142,7 @@ export function nomineesCard(nomination, kept) {
     entered.length > 0 && left > 0 && hint(t('leaving.left', { share: percent(left * 100) })),
     left === 0
       ? signButton(t('leaving.sign'), sign)
-      : entered.length < NOMINEES_MAX && askButton(t('leaving.add'), fields, add, 'second'),
+      : entered.length < Limit.NOMINEES && askButton(t('leaving.add'), fields, add, 'second'),
     nomination && signButton(t('leaving.withdraw'), () => withdraw(kept), 'quiet'),
   );
 }

@@ -1,5 +1,6 @@
 // Leaving the co-op: what the settlement would pay, the resignation and the settlement; and nominees.
 import { act } from '../act.js';
+import { MemberStatus } from '../constants.js';
 import { signButton } from '../controls.js';
 import { h } from '../dom.js';
 import { holder } from '../holder.js';
@@ -13,9 +14,6 @@ import { nomineesCard } from './nominees.js';
 
 addTexts(TABLES);
 
-const EXITING = 5;
-const DECEASED = 7;
-const EXPELLED = 8;
 /** The fields of a statement, with their signs. */
 const LINES = {
   current: 1n,
@@ -57,16 +55,16 @@ function exitCard({ status, fromDay, statements }) {
   const charges = statements.map((one) => [one.asset, BigInt(one.exitCharge)]).filter(([, amount]) => amount);
   const resign = () => act([['members.exit']], { more: () => [hint(t('leaving.from', { day })), amounts()] });
   const settle = () => act([['settlement.settle', { charges }]], { more: amounts });
-  const isLeaving = [EXITING, EXPELLED].includes(status);
+  const isLeaving = [MemberStatus.EXITING, MemberStatus.EXPELLED].includes(status);
   return card(
     t('leaving.settlement'),
     hint(t('leaving.today')),
     amounts(),
     statements.some((one) => BigInt(one.guaranteed)) && hint(t('leaving.guarantees')),
-    status !== DECEASED && h('p', isLeaving ? t('leaving.from', { day }) : t('leaving.ifToday', { day })),
+    status !== MemberStatus.DECEASED && h('p', isLeaving ? t('leaving.from', { day }) : t('leaving.ifToday', { day })),
     isLeaving
       ? fromDay <= today() && signButton(t('leaving.settle'), settle)
-      : status !== DECEASED && signButton(t('leaving.resign'), resign, 'second'),
+      : status !== MemberStatus.DECEASED && signButton(t('leaving.resign'), resign, 'second'),
   );
 }
 

@@ -1,6 +1,7 @@
 // Changes to a running loan: a prepayment, a new schedule, and a top-up. They are fetched when somebody asks for one.
 import { act, trial } from '../act.js';
 import { FIRST_RESULT } from '../calls.js';
+import { LendingError, Limit } from '../constants.js';
 import { amountField, choice, draft, form, numberField, openSheet, textField, write } from '../controls.js';
 import { holder } from '../holder.js';
 import { addTexts, t, today } from '../i18n.js';
@@ -9,9 +10,6 @@ import { call } from '../rpc.js';
 import * as TABLES from './locales/*.js';
 
 addTexts(TABLES);
-
-const PURPOSE_BYTES_MAX = 128;
-const FOR_THE_COMMITTEE = 3108;
 
 export function prepay({ loan }) {
   const send = ({ amount }) => act([['lending.prepay', { loan, amount }]]);
@@ -48,9 +46,9 @@ async function apply(loan, terms, values) {
     ['lending.decide', { loan: FIRST_RESULT }],
   ];
   const { receipt } = await trial(calls);
-  if (receipt.code === FOR_THE_COMMITTEE) calls.pop();
+  if (receipt.code === LendingError.COMMITTEE) calls.pop();
   const { product, replaces, rows, principal } = asked;
-  const isPossible = receipt.ok || receipt.code === FOR_THE_COMMITTEE;
+  const isPossible = receipt.ok || receipt.code === LendingError.COMMITTEE;
   const quote =
     isPossible &&
     (await call('loan_quote', {
@@ -82,7 +80,7 @@ export function topUp({ loan, product, topUpProducts }, products) {
     amountField('principal', t('topUp.principal')),
     numberField('rows', t('topUp.rows'), 1),
     amountField('income', t('income')),
-    textField('purpose', t('whatFor'), PURPOSE_BYTES_MAX, true),
+    textField('purpose', t('whatFor'), Limit.LOAN_PURPOSE_BYTES, true),
   ];
   for (const name of ['principal', 'income', 'purpose']) write(name, '');
   openSheet(t('topUp'), () => form(items(), t('continue'), (values) => apply(loan, chosen(), values)));

@@ -1,11 +1,11 @@
 // A built-in method in the reader's language, and the names of what the numbers in its arguments refer to.
 import { METHODS, learn } from '../calls.js';
+import { Limit } from '../constants.js';
 import { hasText, t } from '../i18n.js';
 import { me } from '../me.js';
 import { ask, call } from '../rpc.js';
 import { titleOf } from './values.js';
 
-const PAGE_ITEMS = 200;
 const OPEN_STATES = ['draft', 'open', 'counting', 'passed'];
 
 const word = (key, otherwise) => (hasText(key) ? t(key) : otherwise);
@@ -51,7 +51,7 @@ export const isOfModule = (name) => 'module' in METHODS[name];
 /** All rows of a query that takes the key of the last row of the page before. */
 export async function listPaged(method, params, key, first = null) {
   const rows = [];
-  for (let page = 0; rows.length === page * PAGE_ITEMS; page++)
+  for (let page = 0; rows.length === page * Limit.QUERY_ITEMS; page++)
     rows.push(...(await call(method, { ...params, after: rows.at(-1)?.[key] ?? first })));
   return rows;
 }

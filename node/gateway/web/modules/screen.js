@@ -2,6 +2,7 @@
 import { act } from '../act.js';
 import { encodeBody } from '../calls.js';
 import { hex } from '../codec.js';
+import { Code } from '../constants.js';
 import { button, signButton } from '../controls.js';
 import { h, reload } from '../dom.js';
 import { holder } from '../holder.js';
@@ -16,7 +17,6 @@ import { begin, listOpen, purpose } from './forms.js';
 
 const TRIAL_GAS = 100_000;
 const TRIAL_SECONDS = 480;
-const NEEDS_ROLE = 38;
 let pagesWanted = 1;
 
 export function enter() {
@@ -47,7 +47,7 @@ async function mayDo(module, method, fixed) {
   const calls = [[`${module.name}.${method.name}`, { ...fixed, ...Object.fromEntries(least) }]];
   const tx = hex(encodeBody({ calls, actor: holder().address, until: me.coop.time + TRIAL_SECONDS, gas: TRIAL_GAS }));
   const { trial } = await ask({ 'trial?': ['tx_simulate', { tx }] });
-  return !trial || trial.ok || (open.length > 0 && ![NEEDS_ROLE, ...module.finalErrors].includes(trial.code));
+  return !trial || trial.ok || (open.length > 0 && ![Code.ROLE, ...module.finalErrors].includes(trial.code));
 }
 
 /** The grants that the records of an object name, which the member has given and not taken back. */

@@ -1,4 +1,5 @@
 // Notifications by e-mail or text message: see where they go, turn them on, and turn them off.
+import { Limit } from '../constants.js';
 import { choice, closeSheet, draft, form, openSheet, signButton, write } from '../controls.js';
 import { h } from '../dom.js';
 import { addTexts, language, t } from '../i18n.js';
@@ -11,7 +12,6 @@ import { askNotifier } from './request.js';
 addTexts(TABLES);
 
 const FIRST_ASSET = 1;
-const ADDRESS_BYTES_MAX = 254;
 const MAILBOX = /^(?!.*=\?)[\w!#$%&'*+/=?^\x60{|}~-]+(\.[\w!#$%&'*+/=?^\x60{|}~-]+)*$/;
 
 /** The notifier's last answer. Asking takes a signature, so the screen asks only when the member says so. */
@@ -26,7 +26,7 @@ function readMail(typed) {
   if (rest.length || !MAILBOX.test(mailbox) || /[\s/:?#\\%]/.test(domain)) return null;
   const host = h('a', { href: `//${domain}` }).hostname; // in ASCII, as mail servers need it
   const address = `${mailbox}@${host}`;
-  return /^[a-z\d-]+(\.[a-z\d-]+)+$/.test(host) && address.length <= ADDRESS_BYTES_MAX ? address : null;
+  return /^[a-z\d-]+(\.[a-z\d-]+)+$/.test(host) && address.length <= Limit.CONTACT_ADDRESS_BYTES ? address : null;
 }
 
 function readPhone(typed) {

@@ -1,6 +1,7 @@
 // Offer to file calls that an officer cannot pass alone, and say whose approval they need.
 import { act, trial } from '../act.js';
 import { decodeBody, encodeBody, sentence } from '../calls.js';
+import { Code, ControlsError } from '../constants.js';
 import { h } from '../dom.js';
 import { addTexts, t, who } from '../i18n.js';
 import { me, visit } from '../me.js';
@@ -11,7 +12,7 @@ import * as TABLES from './locales/*.js';
 addTexts(TABLES);
 
 /** The codes of calls for which the founding board lacks the role too, or which it may not make by a request. */
-const NOT_FOR_FOUNDERS = [38, 5208];
+const NOT_FOR_FOUNDERS = [Code.ROLE, ControlsError.NOT_REQUESTABLE];
 
 function describeNeeds({ missing, eligible, waitDays }, officers) {
   const name = (address) => who(address, officers?.items.find((one) => one.address === address)?.member);

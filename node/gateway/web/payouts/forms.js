@@ -2,6 +2,7 @@
 // device from the details that are shown, as node/client/destinations.py does.
 import { parseAddress } from '../address.js';
 import { encode, hex, unhex } from '../codec.js';
+import { DirectoryEntry, Occasion } from '../constants.js';
 import { amountField, askButton, choice, clearDraft, draft, form, signButton, textField, write } from '../controls.js';
 import { h } from '../dom.js';
 import { addTexts, date, t } from '../i18n.js';
@@ -15,9 +16,6 @@ import * as TABLES from './locales/*.js';
 addTexts(TABLES);
 
 const KINDS = [null, 'bank', 'mpesa', 'wechat', 'alipay', 'token'];
-/** The occasion of charges, and the kind of the entry in the member's file. */
-const PAY_OUT = 4;
-const DESTINATIONS = 8;
 const TEXT_BYTES_MAX = 200;
 
 /**
@@ -57,7 +55,7 @@ const slipOf = (key, gaps, more) => ({
 const filing = ({ upload }) =>
   upload.calls.map(({ arguments: { previous, commitment } }) => [
     'directory.set_own_entry',
-    { kind: DESTINATIONS, previous, commitment },
+    { kind: DirectoryEntry.DESTINATIONS, previous, commitment },
   ]);
 
 /** A button that signs at once, or first asks for what the signer needs. @param {Signer} signer */
@@ -116,7 +114,7 @@ export function requestForm(signer, found) {
   const chosen = usable.find((one) => one.digest === draft.destination) ?? usable[0];
   const options = usable.map((one) => [one.digest, sayDestination(one.details)]);
   const request = async ({ payout: amount, ...values }) => {
-    const question = { on: PAY_OUT, asset: me.asset, amount: String(amount), product: null };
+    const question = { on: Occasion.PAY_OUT, asset: me.asset, amount: String(amount), product: null };
     const { quote } = await ask({ 'quote?': ['charges_quote', question] });
     const charges = BigInt(quote?.total ?? 0);
     const items = (quote?.items ?? []).map((one) => [one.name, sum(BigInt(one.amount) + BigInt(one.tax))]);

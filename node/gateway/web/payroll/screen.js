@@ -1,5 +1,6 @@
 // A member's payroll mandate. The staff number goes into the member directory, and never to the ledger.
 import { act } from '../act.js';
+import { DirectoryEntry, Limit } from '../constants.js';
 import { button, choice, draft, form, signButton, write } from '../controls.js';
 import { h } from '../dom.js';
 import { holder } from '../holder.js';
@@ -10,11 +11,6 @@ import { ask, call } from '../rpc.js';
 import * as TABLES from './locales/*.js';
 
 addTexts(TABLES);
-
-/** The kind of the entry in the member's file. */
-const STAFF_NUMBERS = 9;
-const STAFF_NUMBER_CHARS_MAX = 32;
-const SAVINGS_MAX = 4;
 
 export function load() {
   const { member, address } = holder();
@@ -57,7 +53,7 @@ const optionalAmount = (name, label, asset) => ({
 function listAccounts({ savings, products }, asset) {
   const takesDeposits = ({ product }) =>
     products.some((one) => one.product === product && one.asset === asset && !one.termDays);
-  return savings.accounts.filter(takesDeposits).slice(0, SAVINGS_MAX);
+  return savings.accounts.filter(takesDeposits).slice(0, Limit.MANDATE_SAVINGS);
 }
 
 async function sign(data, { employer, name, asset }, typed) {
@@ -74,7 +70,7 @@ async function sign(data, { employer, name, asset }, typed) {
     const content = JSON.stringify({ ...numbers, [employer]: staffNumber });
     const upload = await call('directory_putOwnEntry', { kind: 'staff_numbers', content });
     const { previous, commitment } = upload.calls[0].arguments;
-    calls.push(['directory.set_own_entry', { kind: STAFF_NUMBERS, previous, commitment }]);
+    calls.push(['directory.set_own_entry', { kind: DirectoryEntry.STAFF_NUMBERS, previous, commitment }]);
   }
   const say = (one, { isDone }) =>
     one.name === 'bank.join_payroll'
@@ -92,7 +88,8 @@ function mandateForm(data, open) {
     {
       name: 'staffNumber',
       label: t('payroll.staffNumber'),
-      read: (typed) => (typed.length <= STAFF_NUMBER_CHARS_MAX && /^\P{C}*[\p{L}\p{N}]\P{C}*$/u.test(typed) ? typed : null),
+      read: (typed) =>
+        typed.length <= Limit.STAFF_NUMBER_CHARS && /^\P{C}*[\p{L}\p{N}]\P{C}*$/u.test(typed) ? typed : null,
       wrong: t('payroll.badNumber'),
     },
     choice(t('payroll.loans'), answers, draft.loans !== false, (loans) => write('loans', loans)),

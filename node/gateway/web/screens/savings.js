@@ -1,6 +1,7 @@
 // Savings: what there is, how it grew, each line of it, and what else one can save in. #savings/ACCOUNT
 import { act } from '../act.js';
 import { steps } from '../charts.js';
+import { SavingsKind } from '../constants.js';
 import { amountField, askButton, signButton } from '../controls.js';
 import { h } from '../dom.js';
 import { holder } from '../holder.js';
@@ -11,7 +12,6 @@ import { card, columns, facts, figure, heading, hint, icon, row, rows, sum } fro
 import { ask, call } from '../rpc.js';
 import { newestLines, savingsLine, statementButtons } from './activity.js';
 
-const DEPOSITS = 6;
 const LINES_MAX = 100;
 const RECENT_LINES = 6;
 
@@ -37,7 +37,7 @@ const terms = ({ kind, rates, termDays, noticeDays, monthly }) =>
   [
     t('aYear', { rate: [...new Set([rates[0], rates.at(-1)])].map(percent).join(' – ') }),
     termDays && t('term', { n: termDays }),
-    kind === DEPOSITS ? t('onExit', { n: noticeDays }) : noticeDays && t('noticeOf', { n: noticeDays }),
+    kind === SavingsKind.DEPOSITS ? t('onExit', { n: noticeDays }) : noticeDays && t('noticeOf', { n: noticeDays }),
     BigInt(monthly) && t('monthly', { sum: price(monthly) }),
   ]
     .filter(Boolean)
@@ -56,7 +56,7 @@ function holding(
       ({ amount }) => act([[method, { account, amount }]], { names }),
       kind,
     );
-  const isDeposits = product.kind === DEPOSITS;
+  const isDeposits = product.kind === SavingsKind.DEPOSITS;
   const lacksNotice = product.noticeDays > 0 && !(noticeDay && noticeDay <= today());
   const more = () => hint(t('breakNote', { day: dateOfDay(matures), part: percent(product.breakBp * 100) }));
   return card(

@@ -4,6 +4,7 @@ import { act } from '../act.js';
 import { choices, forgetWarning, ranking } from '../ballots.js';
 import { CHOICES } from '../calls.js';
 import { encode, hex, number, random, unhex } from '../codec.js';
+import { Limit } from '../constants.js';
 import { button, closeSheet, openSheet, signButton } from '../controls.js';
 import { h, reload } from '../dom.js';
 import { holder } from '../holder.js';
@@ -16,7 +17,6 @@ import * as TABLES from './locales/*.js';
 
 addTexts(TABLES);
 
-const MARKS_MAX = 32;
 const TOKENS_END_SECONDS = DAY;
 
 /** A ballot desk keeps the ballots of many members. */
@@ -41,7 +41,8 @@ function expand(proposal, clerks, { token, marks, secrets }) {
 }
 
 async function askToken({ proposal, title }, clerks, marks, choice) {
-  if (marks.length > MARKS_MAX) throw new Refused('secret.tooMany', { data: { params: { n: MARKS_MAX } } });
+  if (marks.length > Limit.BALLOT_MARKS)
+    throw new Refused('secret.tooMany', { data: { params: { n: Limit.BALLOT_MARKS } } });
   // With twice the bytes of the modulus, the rest of a factor is even.
   const secrets = clerks.map(() => ({ salt: hex(random(SALT_BYTES)), factor: hex(random(2 * KEY_BYTES)) }));
   const drawn = { token: hex(random(32)), marks, secrets };

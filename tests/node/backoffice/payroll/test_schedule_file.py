@@ -5,8 +5,9 @@ import io
 import openpyxl
 import pytest
 
+from node.backoffice.directory.items import STAFF_NUMBER_CHARS_MAX
 from node.backoffice.payroll.schedule_file import read_schedule
-from node.backoffice.payroll.staff_numbers import STAFF_NUMBER_CHARS_MAX, fold_staff_number, read_entry
+from node.backoffice.payroll.staff_numbers import fold_staff_number, read_entry
 from node.client.transactions import Asset
 from node.common.spreadsheets.sheets import Unreadable
 

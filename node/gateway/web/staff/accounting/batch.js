@@ -1,6 +1,7 @@
 // Batch postings: a payment list from the treasurer's current account, paid in parts, and each row once.
 import { act } from '../../act.js';
 import { readText } from '../../calls.js';
+import { Limit } from '../../constants.js';
 import { draft, form, signButton, textField } from '../../controls.js';
 import { download, h, redraw, reload } from '../../dom.js';
 import { formatNumber, t } from '../../i18n.js';
@@ -15,7 +16,6 @@ import { user } from '../user.js';
 import { toBase64 } from '../actions/documents.js';
 
 const FILE_BYTES_MAX = 700_000;
-const REFERENCE_BYTES_MAX = 16;
 const MISSING = null;
 
 export async function loadBatch() {
@@ -133,7 +133,7 @@ export function batchTab({ outcome, available }) {
       '.csv,.xlsx,.xls',
       draft.file === MISSING && t('accounting.chooseFile'),
     ),
-    textField('reference', t('accounting.reference'), REFERENCE_BYTES_MAX, true),
+    textField('reference', t('accounting.reference'), Limit.REFERENCE_BYTES, true),
     h('p.soft.small', t('accounting.reference.note')),
   ];
   return split(

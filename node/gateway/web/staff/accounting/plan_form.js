@@ -1,4 +1,5 @@
 // The form of a distribution plan, and its preview. Nothing is signed before the plan has been tried.
+import { Limit, PatronageSample, PatronageSource } from '../../constants.js';
 import { button, draft, form, signButton, textField } from '../../controls.js';
 import { h, redraw } from '../../dom.js';
 import { percent, t } from '../../i18n.js';
@@ -14,10 +15,12 @@ import { awaitReport } from '../reports/long.js';
 
 /** @typedef {import('../list.js').Column} Column */
 
-const LINES_MAX = 12;
 const NAME_BYTES_MAX = 64;
-const [SHARES, SAVINGS, LOAN_INTEREST, NOTED] = [1, 2, 3, 6];
-const SAMPLES = { daily: 1, monthEnd: 2, lowest: 3 };
+const SAMPLES = {
+  daily: PatronageSample.DAILY,
+  monthEnd: PatronageSample.MONTH_END,
+  lowest: PatronageSample.LOWEST_OF_MONTH,
+};
 
 /** What a plan can name. */
 export async function loadChoices() {
@@ -32,11 +35,14 @@ export async function loadChoices() {
 
 /** Each option is its source, its number and the name of its measure. */
 const basisOptions = ({ classes, products, measures }) => [
-  ...classes.map((one) => [`${SHARES} ${one.class}`, t('accounting.basis.shares', { name: one.name })]),
-  [`${SAVINGS} 0`, t('accounting.basis.allSavings')],
-  ...products.map((one) => [`${SAVINGS} ${one.product}`, t('accounting.basis.savings', { name: one.name })]),
-  [`${LOAN_INTEREST} 0`, t('accounting.basis.interest')],
-  ...measures.map((name) => [`${NOTED} 0 ${name}`, t('accounting.basis.noted', { name })]),
+  ...classes.map((one) => [`${PatronageSource.SHARES} ${one.class}`, t('accounting.basis.shares', { name: one.name })]),
+  [`${PatronageSource.SAVINGS} 0`, t('accounting.basis.allSavings')],
+  ...products.map((one) => [
+    `${PatronageSource.SAVINGS} ${one.product}`,
+    t('accounting.basis.savings', { name: one.name }),
+  ]),
+  [`${PatronageSource.LOAN_INTEREST} 0`, t('accounting.basis.interest')],
+  ...measures.map((name) => [`${PatronageSource.NOTED} 0 ${name}`, t('accounting.basis.noted', { name })]),
 ];
 const sampleOptions = () => Object.entries(SAMPLES).map(([name, number]) => [number, t(`accounting.sample.${name}`)]);
 const methodOptions = () => ['rate', 'pool'].map((name) => [name, t(`accounting.method.${name}`)]);
@@ -63,7 +69,7 @@ const moneyField = (name, label, isNeeded) => ({
 
 function readBasis(id, choices) {
   const [source, number, ...name] = selected(`basis-${id}`, basisOptions(choices)).split(' ');
-  const sample = Number(source) <= SAVINGS ? selected(`sample-${id}`, sampleOptions()) : 0;
+  const sample = Number(source) <= PatronageSource.SAVINGS ? selected(`sample-${id}`, sampleOptions()) : 0;
   return { source: Number(source), number: Number(number), sample, account: null, name: name.join(' ') };
 }
 
@@ -130,7 +136,7 @@ export function planForm(year, choices) {
   }
   const items = [
     ...draft.lines.flatMap((id, at) => lineItems(id, at, choices)),
-    h('div.whole', draft.lines.length < LINES_MAX && button(t('accounting.addLine'), add, 'link')),
+    h('div.whole', draft.lines.length < Limit.PLAN_LINES && button(t('accounting.addLine'), add, 'link')),
     h('h3.whole', h('b', t('accounting.toFunds'))),
     ...fundsOf(choices).map(({ fund, name }) => moneyField(`fund-${fund}`, capitalised(name), false)),
   ];

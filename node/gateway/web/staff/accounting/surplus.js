@@ -1,5 +1,6 @@
 // The surplus of a closed year: the board's plan, the servers' calculation, the members' vote, and the payment.
 import { FIRST_RESULT } from '../../calls.js';
+import { ProposalState } from '../../constants.js';
 import { button, draft, form, numberField, signButton, write } from '../../controls.js';
 import { h } from '../../dom.js';
 import { date, t } from '../../i18n.js';
@@ -15,7 +16,6 @@ import { loadChoices, planForm, previewPanel, sumsList } from './plan_form.js';
 const STEPS = ['close', 'plan', 'calculate', 'vote', 'pay'];
 const WHOLE_BP = 10_000;
 const SHARES_MAX = 1_000_000_000;
-const PASSED = 3;
 
 export async function loadSurplus() {
   const [data, choices] = await Promise.all([loadYear('surplus.plan'), loadChoices()]);
@@ -75,7 +75,7 @@ function proposal({ year: { year, plan }, record, choices }) {
 
 function voting(data) {
   const { vote } = data;
-  if (vote?.state === PASSED)
+  if (vote?.state === ProposalState.PASSED)
     return banner('good', t('accounting.votePassed'), t('accounting.paysFrom', { time: date(vote.ready, 'hour') }));
   if (vote)
     return banner(

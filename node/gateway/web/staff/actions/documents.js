@@ -1,5 +1,6 @@
 // Reasons and files that go with an action. The member directory keeps them, where those who approve read them.
 import { sentence } from '../../calls.js';
+import { Limit } from '../../constants.js';
 import { draft, form, openSheet, textField, write } from '../../controls.js';
 import { h } from '../../dom.js';
 import { t } from '../../i18n.js';
@@ -7,9 +8,7 @@ import { findMethod } from '../../methods/book.js';
 import { Refused, call } from '../../rpc.js';
 import { findPerson, loadPeople } from '../people.js';
 
-const FILE_BYTES_MAX = 2 * 1024 * 1024;
 const PART_BYTES = 512 * 1024;
-const NOTE_CHARACTERS_MAX = 2_000;
 const UTF8_BYTES_MAX = 4;
 
 /** @typedef {{commitment: string, calls: import('../../calls.js').Call[]}} Kept the calls put it on file */
@@ -32,7 +31,7 @@ export const toBase64 = (blob) =>
  * @param {{account?: string, topic?: string}} [about] a file about somebody is erased with their record
  */
 export async function uploadFile(file, about = {}) {
-  if (!file.size || file.size > FILE_BYTES_MAX) throw new Refused('actions.file');
+  if (!file.size || file.size > Limit.ATTACHMENT_BYTES) throw new Refused('actions.file');
   let stored = null;
   for (let offset = 0; offset < file.size; offset += PART_BYTES) {
     const data = await toBase64(file.slice(offset, offset + PART_BYTES));
@@ -101,8 +100,8 @@ export function askReason(people, proceed) {
   write('reason.file', undefined);
   const items = () => [
     {
-      ...textField('reason.text', t('label.reason'), UTF8_BYTES_MAX * NOTE_CHARACTERS_MAX),
-      maxlength: NOTE_CHARACTERS_MAX,
+      ...textField('reason.text', t('label.reason'), UTF8_BYTES_MAX * Limit.NOTE_CHARS),
+      maxlength: Limit.NOTE_CHARS,
     },
     uploadChooser('reason.file', t('actions.minutes')),
   ];

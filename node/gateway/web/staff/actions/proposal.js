@@ -2,6 +2,7 @@
 import { act, explainFailure } from '../../act.js';
 import { METHODS, sentence } from '../../calls.js';
 import { hex, unhex } from '../../codec.js';
+import { Limit } from '../../constants.js';
 import { draft, form, openSheet, textField, write } from '../../controls.js';
 import { h } from '../../dom.js';
 import { date, percent, t } from '../../i18n.js';
@@ -17,8 +18,6 @@ import { describeRequest } from './describe.js';
 import { sayBeside } from './documents.js';
 
 const PATH = 'proposal.';
-const TITLE_BYTES_MAX = 128;
-const MEMO_BYTES_MAX = 256;
 const NO_PROGRAM = '0x';
 
 /**
@@ -102,8 +101,8 @@ function view(vote, told, slip) {
     return confirm(vote, type, { ...values, title: typed[`${PATH}title`] }, typed[`${PATH}memo`], slip);
   };
   const items = [
-    textField(`${PATH}title`, t('actions.proposalTitle'), TITLE_BYTES_MAX, true),
-    textField(`${PATH}memo`, t('actions.proposalReason'), MEMO_BYTES_MAX),
+    textField(`${PATH}title`, t('actions.proposalTitle'), Limit.PROPOSAL_TITLE_BYTES, true),
+    textField(`${PATH}memo`, t('actions.proposalReason'), Limit.MEMO_BYTES),
     options.length > 1 &&
       select(`${PATH}type`, t('label.type'), options, type.type, (one) => write(`${PATH}type`, one)),
     ...parts.flatMap((one) => one.items),

@@ -3,6 +3,7 @@
 import { HELD_BACK, act, explainFailure, trial } from '../../act.js';
 import { decodeBody, encodeBody } from '../../calls.js';
 import { hex } from '../../codec.js';
+import { Code, ControlsError } from '../../constants.js';
 import { button } from '../../controls.js';
 import { h } from '../../dom.js';
 import { t } from '../../i18n.js';
@@ -16,9 +17,6 @@ import { user } from '../user.js';
 import { describeRequest, describeSigned } from './describe.js';
 import { askReason, sayBeside } from './documents.js';
 import { findVote, openProposal } from './proposal.js';
-
-const NEEDS_ROLE = 38;
-const NOT_REQUESTABLE = 5208;
 
 /**
  * @typedef {object} Slip
@@ -98,13 +96,13 @@ async function offerRequest(filing, vote, slip, reason) {
 
 /** Try the request that files calls which lack approvals, or which a founder makes for the founding board. */
 async function tryRequest(calls, code, { versions, board }) {
-  const asFoundingBoard = code === NEEDS_ROLE && Boolean(board?.founders.includes(me.address));
+  const asFoundingBoard = code === Code.ROLE && Boolean(board?.founders.includes(me.address));
   if (!HELD_BACK.includes(code) && !asFoundingBoard) return null;
   const program = encodeProgram(calls, versions);
   /** @type {import('../../calls.js').Call[]} */
   const request = [['controls.request', { program, asFoundingBoard }]];
   const { receipt } = await trial(request);
-  if (asFoundingBoard && [NEEDS_ROLE, NOT_REQUESTABLE].includes(receipt.code)) return null;
+  if (asFoundingBoard && [Code.ROLE, ControlsError.NOT_REQUESTABLE].includes(receipt.code)) return null;
   return { request, program, receipt, directors: [...(board?.directors ?? []), ...(board?.founders ?? [])] };
 }
 
@@ -125,8 +123,8 @@ export async function review(calls, slip = {}) {
   const refused = filing?.receipt ?? receipt;
   if (vote && (!vote.failure || vote.isOnlyWay))
     return openProposal(
-      { ...vote, notForBoard: refused.code !== NEEDS_ROLE && !vote.failure && (await explainFailure(refused)) },
+      { ...vote, notForBoard: refused.code !== Code.ROLE && !vote.failure && (await explainFailure(refused)) },
       slip,
     );
-  throw refused.code === NEEDS_ROLE && vote ? vote.failure : await explainFailure(refused);
+  throw refused.code === Code.ROLE && vote ? vote.failure : await explainFailure(refused);
 }

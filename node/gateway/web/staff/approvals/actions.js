@@ -1,6 +1,7 @@
 // What a signer does with an item: approve, decline, withdraw an approval, try again, or ask for a second count.
 import { HELD_BACK, act } from '../../act.js';
 import { unhex } from '../../codec.js';
+import { Limit } from '../../constants.js';
 import { askButton, button, closeSheet, openSheet, signButton, textField } from '../../controls.js';
 import { h, reload } from '../../dom.js';
 import { date, t } from '../../i18n.js';
@@ -20,8 +21,6 @@ const count = ({ told, number }) => [
   told.calls[0].name === 'teller.confirm' ? 'teller.confirm' : 'assets.confirm_cash',
   { hold: number },
 ];
-
-const REASON_BYTES_MAX = 240;
 
 /** The calls of a payment or a journal entry. Without a request, approving it again files one. */
 const spending = (source, approve, reject) => ({
@@ -98,7 +97,7 @@ function declineButton(item, describe) {
   const verb = item.isResolution ? 'oppose' : 'decline';
   const items = () => [
     h('p', t(`approvals.note.${verb}`)),
-    textField('reason', t('approvals.reason'), REASON_BYTES_MAX, true),
+    textField('reason', t('approvals.reason'), Limit.DECLINE_REASON_BYTES, true),
     h('p.soft.small', t('approvals.reason.note')),
   ];
   const submit = ({ reason }) => perform('decline', item, describe, reason);

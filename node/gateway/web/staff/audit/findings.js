@@ -1,5 +1,6 @@
 // Findings and their answers. The member directory keeps the texts, and the ledger has their digests.
 import { act } from '../../act.js';
+import { FindingState, FindingWeight } from '../../constants.js';
 import { clearDraft, draft, form, signButton } from '../../controls.js';
 import { h, redraw } from '../../dom.js';
 import { DAY, date, t, today } from '../../i18n.js';
@@ -11,8 +12,7 @@ import { personText } from '../people.js';
 import { dayField, dayOfIso, isoDay, selectField, selected, textArea } from '../reports/fields.js';
 import { holds, officeTitle, user } from '../user.js';
 
-const WEIGHTS = { remark: 1, minor: 2, major: 3 };
-const [OPEN, CLOSED] = [1, 3];
+const WEIGHTS = { remark: FindingWeight.REMARK, minor: FindingWeight.MINOR, major: FindingWeight.MAJOR };
 const ANSWER_DAYS = 14;
 const OWNERS = ['treasurer', 'board'];
 const EXCERPT_CHARS = 70;
@@ -135,8 +135,8 @@ function nextStep({ finding, state, owner, raisedBy, engagement }, access) {
     });
   return h(
     'div.foot',
-    signButton(t('audit.close'), settle(CLOSED, 'close')),
-    signButton(t('audit.reopen'), settle(OPEN, 'reopen'), 'second'),
+    signButton(t('audit.close'), settle(FindingState.CLOSED, 'close')),
+    signButton(t('audit.reopen'), settle(FindingState.OPEN, 'reopen'), 'second'),
   );
 }
 

@@ -1,6 +1,7 @@
 // The newest reconciliation of each account, as members see it, with the officers who vouch for it.
 import { act } from '../../act.js';
 import { reconciliationFacts, reconciliationVerdict } from '../../bank/figures.js';
+import { Limit } from '../../constants.js';
 import { amountField, askButton } from '../../controls.js';
 import { h } from '../../dom.js';
 import { date, t } from '../../i18n.js';
@@ -12,10 +13,8 @@ import { personText } from '../people.js';
 import { dayField, dayOfIso } from '../reports/fields.js';
 import { mayPrepare } from './roles.js';
 
-const TRANSIT_DAYS_MAX = 35;
-
 /** Items in transit can cancel out, so their age says more than their sum. */
-const hasStaleItem = ({ day, inTransit }) => inTransit.since > 0 && day - inTransit.since > TRANSIT_DAYS_MAX;
+const hasStaleItem = ({ day, inTransit }) => inTransit.since > 0 && day - inTransit.since > Limit.RECONCILIATION_DAYS;
 
 export const load = async () => ({
   statuses: (await call('bank_getStatus')).filter(({ asset }) => asset === me.asset),
@@ -42,7 +41,7 @@ function accountCard(status) {
     t(`bank.kind.${kind}`),
     banner(isGood ? 'good' : 'warn', text),
     reconciliation && [
-      hasStaleItem(reconciliation) && banner('warn', t('bank.staleTransit', { days: TRANSIT_DAYS_MAX })),
+      hasStaleItem(reconciliation) && banner('warn', t('bank.staleTransit', { days: Limit.RECONCILIATION_DAYS })),
       reconciliationFacts(reconciliation),
       h('p.soft.small', t('bank.signedBy', { who: signers, time: date(reconciliation.recorded, 'hour') })),
     ],

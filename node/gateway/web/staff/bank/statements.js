@@ -1,6 +1,7 @@
 // Statements: `#bank/statements/ACCOUNT`. One officer imports the files, and another approves with their own copy.
 import { offer } from '../../act.js';
 import { encodeBody } from '../../calls.js';
+import { Limit } from '../../constants.js';
 import { button, draft, refusal, signButton, write } from '../../controls.js';
 import { h, reload } from '../../dom.js';
 import { date, dateOfDay, formatNumber, t } from '../../i18n.js';
@@ -21,7 +22,6 @@ import { loadChoices } from './target_form.js';
 import { dropZone, uploadFile, writeRequest } from './upload.js';
 
 const PART_LIFE_SECONDS = 480;
-const TX_GAS_MAX = 2_000_000;
 
 /** @param {string[]} rest @param {any[]} accounts */
 export async function load([wanted], accounts) {
@@ -75,7 +75,7 @@ async function postPart({ account }) {
     own: ['auth_account', { address: me.address }],
   });
   if (!part) return reload();
-  const gas = Math.floor(Math.min(own.freeGas, TX_GAS_MAX) * 0.9);
+  const gas = Math.floor(Math.min(own.freeGas, Limit.TX_GAS) * 0.9);
   const calls = writeRequest({ calls: [{ ...part.call, method: 'bank.post' }] });
   const say = (_, { isDone }) => t(isDone ? 'bank.done.part' : 'bank.effect.part');
   offer(encodeBody({ calls, until: me.coop.time + PART_LIFE_SECONDS, gas }), { say });

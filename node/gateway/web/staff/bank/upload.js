@@ -1,4 +1,5 @@
 // Files that the gateway reads for an officer: dropping or choosing them, and sending them in parts.
+import { Limit } from '../../constants.js';
 import { attempt, button } from '../../controls.js';
 import { h } from '../../dom.js';
 import { t } from '../../i18n.js';
@@ -7,7 +8,6 @@ import { toBase64 } from '../actions/documents.js';
 import { icon } from '../icons.js';
 import { readUpload } from '../members/files.js';
 
-const FILE_BYTES_MAX = 64 * 1024 * 1024;
 const PART_BYTES = 384 * 1024;
 
 /** @typedef {(files: File[]) => any} Take */
@@ -52,7 +52,7 @@ export function dropZone({ label, note, accept, isMultiple = false }, take) {
  */
 export async function uploadFile(file) {
   const { name, size } = file;
-  if (size > FILE_BYTES_MAX || !size) throw new Refused('bank.fileSize', { data: { params: { name } } });
+  if (size > Limit.STATEMENT_FILE_BYTES || !size) throw new Refused('bank.fileSize', { data: { params: { name } } });
   let digest;
   for (let offset = 0; offset < size; offset += PART_BYTES) {
     const data = await toBase64(file.slice(offset, offset + PART_BYTES));

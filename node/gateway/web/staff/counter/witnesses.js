@@ -2,6 +2,7 @@
 import { explainFailure } from '../../act.js';
 import { decodeBody, signedContent } from '../../calls.js';
 import { decode, encode, hex, unhex } from '../../codec.js';
+import { CounterError } from '../../constants.js';
 import { attempt, button, currentTask, openSheet, signButton } from '../../controls.js';
 import { h, redraw } from '../../dom.js';
 import { t } from '../../i18n.js';
@@ -12,7 +13,7 @@ import { Refused, call } from '../../rpc.js';
 import { sha256 } from '../../sha256.js';
 import { loadPeople, personName, personText } from '../people.js';
 
-const LACKS_WITNESS = [5220, 5221];
+const LACKS_WITNESS = [CounterError.WITNESS, CounterError.SCRUTINEER];
 const POLL_MS = 1_000;
 
 /** The last choice is offered again, since a ballot desk keeps its scrutineer for the evening. */

@@ -1,6 +1,7 @@
 // What was put to the members, how each vote stands, and calling an election.
 import { CHOICES } from '../../calls.js';
 import { meter } from '../../charts.js';
+import { CountMethod } from '../../constants.js';
 import { button } from '../../controls.js';
 import { h } from '../../dom.js';
 import { DAY, date, language, t } from '../../i18n.js';
@@ -20,7 +21,6 @@ import { officeTitle, user } from '../user.js';
 const UNDECIDED = ['draft', 'open', 'counting', 'passed'];
 const DECIDED = ['executed', 'rejected', 'no_quorum', 'vetoed', 'lapsed', 'withdrawn'];
 const TERM_SECONDS = 2 * 365 * DAY;
-const SINGLE_TRANSFERABLE_VOTE = 1;
 
 async function listAll() {
   const pages = await ask(
@@ -60,7 +60,7 @@ async function callElection() {
     role: 'board',
     seats,
     term: TERM_SECONDS,
-    method: SINGLE_TRANSFERABLE_VOTE,
+    method: CountMethod.SINGLE_TRANSFERABLE_VOTE,
   };
   return openForm('voting.call_election', type ? { type } : {}, { filled });
 }

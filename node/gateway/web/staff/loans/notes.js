@@ -2,6 +2,7 @@
 import { act } from '../../act.js';
 import { sentence } from '../../calls.js';
 import { hex, utf8 } from '../../codec.js';
+import { Limit } from '../../constants.js';
 import { draft, form, openSheet, write } from '../../controls.js';
 import { h, redraw } from '../../dom.js';
 import { date, t } from '../../i18n.js';
@@ -11,7 +12,6 @@ import { badge } from '../parts.js';
 import { findPerson, loadPeople, personName, personText } from '../people.js';
 import { holds, user } from '../user.js';
 
-const NOTE_CHARS_MAX = 2_000;
 /** What stands in a field, in place of its text, after it was left empty although it is needed. */
 const MISSING = null;
 
@@ -33,7 +33,7 @@ export const noteField = (name, label, when) =>
       {
         id: `field-${name}`,
         rows: 2,
-        maxlength: NOTE_CHARS_MAX,
+        maxlength: Limit.NOTE_CHARS,
         'aria-invalid': draft[name] === MISSING && 'true',
         oninput: ({ target }) => write(name, target.value),
       },

@@ -2,6 +2,7 @@
 import { act } from '../../act.js';
 import { parseAddress } from '../../address.js';
 import { random } from '../../codec.js';
+import { MemberKind } from '../../constants.js';
 import { attempt, button, clearDraft, closeSheet, draft, input, signButton, write } from '../../controls.js';
 import { go, h, reload } from '../../dom.js';
 import { date, t } from '../../i18n.js';
@@ -16,7 +17,6 @@ import { fileField, readUpload, uploadFile } from './files.js';
 import { drawLetter, keepLetter, printLetter } from './letters.js';
 import { describeId, personOf } from './profile.js';
 
-const PERSON = 1;
 const TEXTS = ['name', 'idType', 'idNumber', 'born', 'address', 'nextOfKin', 'oldNumber', 'branch'];
 const PICTURES = ['photo', 'signature'];
 const RECORD_METHODS = ['add_record', 'set_record', 'set_identity', 'propose_contacts', 'set_contacts', 'attach'].map(
@@ -113,7 +113,10 @@ async function register(address, hasRecord) {
   if (stored === null) return;
   const { details, contacts } = stored?.record ?? {};
   const kycCommit = stored?.commitment ?? random(32);
-  const application = ['members.apply', { kind: PERSON, account: parseAddress(account), kycCommit, referrer: null }];
+  const application = [
+    'members.apply',
+    { kind: MemberKind.PERSON, account: parseAddress(account), kycCommit, referrer: null },
+  ];
   const finish = ({ results }) => {
     closeSheet();
     go(`members/${results[0]}`);

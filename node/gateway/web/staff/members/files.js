@@ -1,10 +1,10 @@
 // Files in the member directory: choosing and uploading them, and showing pictures.
+import { Limit } from '../../constants.js';
 import { attempt, button, draft, write } from '../../controls.js';
 import { h } from '../../dom.js';
 import { t } from '../../i18n.js';
 import { Refused, call } from '../../rpc.js';
 
-export const FILE_BYTES_MAX = 2 * 1024 * 1024;
 const PART_BYTES = 384 * 1024;
 const PICTURE_PIXELS_MAX = 800;
 const PICTURES_KEPT = 8;
@@ -60,7 +60,7 @@ async function readPicture(file) {
 }
 
 async function readFile(file) {
-  if (file.size > FILE_BYTES_MAX || !file.size) throw new Refused('members.fileSize');
+  if (file.size > Limit.ATTACHMENT_BYTES || !file.size) throw new Refused('members.fileSize');
   return { name: file.name, bytes: new Uint8Array(await file.arrayBuffer()) };
 }
 

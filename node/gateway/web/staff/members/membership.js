@@ -2,6 +2,7 @@
 import { act } from '../../act.js';
 import { parseAddress } from '../../address.js';
 import { unhex, utf8 } from '../../codec.js';
+import { Limit } from '../../constants.js';
 import { askButton, clearDraft, draft, signButton, write } from '../../controls.js';
 import { h } from '../../dom.js';
 import { date, dateOfDay, t, today } from '../../i18n.js';
@@ -23,7 +24,6 @@ import { actByLetter, codeField, drawLetter, keepLetter, letterPolicy } from './
 import { nomineesButton } from './nominees.js';
 import { hasLeft, identity, personOf, sayAbout } from './profile.js';
 
-const KYC_VALID_DAYS = 3 * 366;
 /** 31 December 9999. A verification that lasts longer has no end to show. */
 const LAST_DAY = 2_932_896;
 const NO_DOCUMENT = new Uint8Array(32);
@@ -38,7 +38,7 @@ const slipFor = (file, method, key, readGaps) => ({
 
 function attest(file, tag) {
   const level = Math.max(1, file.admission?.kycLevel ?? 1);
-  const values = { member: file.member, level, until: today() + KYC_VALID_DAYS, evidence: NO_DOCUMENT, tag };
+  const values = { member: file.member, level, until: today() + Limit.KYC_VALID_DAYS, evidence: NO_DOCUMENT, tag };
   const slip = slipFor(file, 'members.attest_kyc', 'members.verify', ({ until }) => ({ day: dateOfDay(until) }));
   return act([['members.attest_kyc', values]], slip);
 }

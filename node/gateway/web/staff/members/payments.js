@@ -1,7 +1,7 @@
 // Withdrawals and transfers. Money leaves an account only with the member's signature: by phone, or by letter.
 import { parseAddress } from '../../address.js';
-import { CASH_OUT } from '../../charges.js';
 import { hex, random, utf8 } from '../../codec.js';
+import { Occasion } from '../../constants.js';
 import { clearDraft, draft, form, write } from '../../controls.js';
 import { h } from '../../dom.js';
 import { t } from '../../i18n.js';
@@ -113,7 +113,7 @@ const ending = ({ member }) => ({
 });
 
 async function withdraw(file, source, { sum, code }) {
-  const question = { on: CASH_OUT, asset: me.asset, amount: String(sum), product: null };
+  const question = { on: Occasion.CASH_OUT, asset: me.asset, amount: String(sum), product: null };
   const { quote } = await ask({ 'quote?': ['charges_quote', question] });
   const charges = BigInt(quote?.total ?? 0);
   if (sum + charges > BigInt(source.available))

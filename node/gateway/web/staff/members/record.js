@@ -1,6 +1,7 @@
 // A member's record in the directory: details, their history, notes and documents, data export and erasure.
 import { act } from '../../act.js';
 import { parseAddress } from '../../address.js';
+import { Limit } from '../../constants.js';
 import { askButton, button, clearDraft, draft, signButton, write } from '../../controls.js';
 import { download, h } from '../../dom.js';
 import { date, t, today } from '../../i18n.js';
@@ -16,8 +17,6 @@ import { compareRecord } from './changes.js';
 import { describeChange } from './details.js';
 import { decodeBase64, fileField, readUpload, uploadFile } from './files.js';
 import { describeBorn, describeId, personOf, sayAbout } from './profile.js';
-
-const NOTE_CHARS_MAX = 2_000;
 
 const named = (file) => ({ who: personText(personOf(file)) });
 const mayWrite = () => holds('registrar', 'cashier', 'desk', 'loan_officer', 'board');
@@ -79,7 +78,7 @@ function noteButton(file) {
     h(
       'label.field',
       h('span', t('members.note')),
-      h('textarea', { rows: 5, maxlength: NOTE_CHARS_MAX, oninput }, draft.note ?? ''),
+      h('textarea', { rows: 5, maxlength: Limit.NOTE_CHARS, oninput }, draft.note ?? ''),
       isWrong() && h('span.wrong', { role: 'alert' }, t('needed')),
     ),
   ];

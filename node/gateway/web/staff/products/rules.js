@@ -1,4 +1,5 @@
 // The rules that bind the officers and the votes: the tabs Limits and Voting rules.
+import { Duty } from '../../constants.js';
 import { button } from '../../controls.js';
 import { h } from '../../dom.js';
 import { formatNumber, t } from '../../i18n.js';
@@ -16,10 +17,20 @@ import { actionsColumn, argumentColumn, changeLink, newLink } from './catalogue.
 /** A limit that never binds; see protocol/contracts/acts.py. */
 const ANY = 2n ** 63n - 1n;
 /** The duties that have no limits to set. */
-const FIXED_DUTIES = [1, 2, 3, 10];
+const FIXED_DUTIES = [Duty.ROUTINE, Duty.REVIEW, Duty.RESOLUTION, Duty.LOAN_APPROVAL];
 /** Under the five limits, a bylaw sets these duties, and journal entries and waivers count as payments. */
-const BYLAW_DUTIES = [4, 7, 9, 11, 12, 13, 14, 15, 22];
-const MERGED_DUTIES = [6, 8];
+const BYLAW_DUTIES = [
+  Duty.CASH_IN,
+  Duty.STREAM,
+  Duty.LOAN_CORRECTION,
+  Duty.ADMISSION,
+  Duty.MEMBER_STATUS,
+  Duty.APPOINTMENT,
+  Duty.STAFF_STOP,
+  Duty.ELECTED_STOP,
+  Duty.FREEZE,
+];
+const MERGED_DUTIES = [Duty.JOURNAL_ENTRY, Duty.WAIVER];
 const STEPS = ['one', 'two', 'three', 'board'];
 const RULES = ['payments', 'admission', 'dormancy', 'security'];
 

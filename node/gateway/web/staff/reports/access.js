@@ -1,4 +1,5 @@
 // What the user may read of the books: everything by an office, or what an auditor's engagement covers.
+import { Limit, Scope } from '../../constants.js';
 import { today } from '../../i18n.js';
 import { me } from '../../me.js';
 import { ask, call } from '../../rpc.js';
@@ -6,8 +7,13 @@ import { holds, user } from '../user.js';
 import { isoDay } from './fields.js';
 
 /** The parts of an engagement's scope. */
-export const SCOPE = { books: 1, accounts: 2, loans: 4, votes: 8, names: 16 };
-const PAGE_ITEMS = 200;
+export const SCOPE = {
+  books: Scope.BOOKS,
+  accounts: Scope.ACCOUNTS,
+  loans: Scope.LOANS,
+  votes: Scope.VOTES,
+  names: Scope.NAMES,
+};
 
 /**
  * @typedef {object} Access
@@ -23,7 +29,7 @@ const PAGE_ITEMS = 200;
 /** All engagements, oldest first, each with whether it is running. */
 export async function loadEngagements() {
   const all = [];
-  for (let count = PAGE_ITEMS; count === PAGE_ITEMS;) {
+  for (let count = Limit.QUERY_ITEMS; count === Limit.QUERY_ITEMS;) {
     const page = await call('audit_engagements', { after: all.at(-1)?.engagement });
     all.push(...page);
     count = page.length;

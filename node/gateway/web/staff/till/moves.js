@@ -3,6 +3,7 @@ import { act } from '../../act.js';
 import { parseAddress } from '../../address.js';
 import { readText } from '../../calls.js';
 import { utf8 } from '../../codec.js';
+import { Limit } from '../../constants.js';
 import { amountField, askButton, choice, clearDraft, draft, textField, write } from '../../controls.js';
 import { t } from '../../i18n.js';
 import { me } from '../../me.js';
@@ -12,7 +13,7 @@ import { tillCode } from '../../statement/document.js';
 import { findPerson, personName } from '../people.js';
 import { saying } from './saying.js';
 
-export const SLIP_BYTES_MAX = 16;
+export const SLIP_BYTES_MAX = Limit.REFERENCE_BYTES;
 
 /** A till by its code and its teller. @param {string} teller */
 export function tillName(teller) {

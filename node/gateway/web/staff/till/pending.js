@@ -2,6 +2,7 @@
 import { act } from '../../act.js';
 import { parseAddress } from '../../address.js';
 import { readText } from '../../calls.js';
+import { Limit } from '../../constants.js';
 import { askButton, signButton, textField } from '../../controls.js';
 import { h } from '../../dom.js';
 import { t } from '../../i18n.js';
@@ -13,8 +14,6 @@ import { badge } from '../parts.js';
 import { person, personName, personText } from '../people.js';
 import { issueReceipt, reprintButton } from './receipts.js';
 import { saying } from './saying.js';
-
-const REASON_BYTES_MAX = 128;
 
 const whose = ({ member, memberNumber }) => ({ address: member, member: memberNumber });
 
@@ -89,7 +88,7 @@ export function reverseButton(deposit, paid, who) {
   const gaps = () => ({ number: receiptNumber(deposit), sum: price(paid), who: personText(who) });
   const fields = () => [
     h('p.effect', t('till.reverse.what', gaps())),
-    textField('reason', t('till.reverse.reason'), REASON_BYTES_MAX, true),
+    textField('reason', t('till.reverse.reason'), Limit.REVERSAL_REASON_BYTES, true),
     hint(t('till.reverse.note')),
   ];
   const { teller, receipt } = deposit;

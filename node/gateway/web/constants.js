@@ -1,0 +1,20 @@
+// The ledger's limits, statuses and error codes. node/gateway/page_constants.py fills in those that a page names.
+export const Code = {};
+export const ControlsError = {};
+export const CountMethod = {};
+export const CounterError = {};
+export const DirectoryEntry = {};
+export const Duty = {};
+export const FindingState = {};
+export const FindingWeight = {};
+export const LendingError = {};
+export const Limit = {};
+export const MemberKind = {};
+export const MemberStatus = {};
+export const Occasion = {};
+export const PatronageSample = {};
+export const PatronageSource = {};
+export const PaymentState = {};
+export const ProposalState = {};
+export const SavingsKind = {};
+export const Scope = {};

@@ -10,6 +10,7 @@ from typing import Annotated, Final, TypeAlias
 
 from protocol.params import AMOUNT_MAX
 from protocol.types import Address
+from protocol.vm.context import Context
 from protocol.vm.contract import Registry
 from protocol.vm.kinds import Choice, Integer
 from protocol.vm.records import Record
@@ -155,3 +156,16 @@ class Control:
 def is_gated(registry: Registry) -> bool:
     """Return whether `controls` runs, and so asks for the second signatures that the rows declare."""
     return any(contract.guard is not None for contract in registry.contracts)
+
+
+@dataclass(frozen=True, slots=True)
+class InterestLimit:
+    """The service of `controls` that `count_back_interest` uses."""
+
+    count: Callable[[Context, Address, int, int], bool]
+
+
+def count_back_interest(ctx: Context, member: Address, asset: int, amount: int) -> bool:
+    """Add interest from an earlier value date to the sum of payments, if it fits; returns whether it does."""
+    services = [contract.service for contract in ctx.registry.contracts]
+    return all(one.count(ctx, member, asset, amount) for one in services if isinstance(one, InterestLimit))

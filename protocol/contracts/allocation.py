@@ -15,21 +15,23 @@ from collections.abc import Callable
 from functools import partial
 from typing import Annotated, Final, TypeAlias
 
+from protocol.contracts import dated_moves
 from protocol.contracts.acts import Reclaim
-from protocol.contracts.charging.owed import collect_owed
 from protocol.contracts.ledger.accounts import account_key
-from protocol.contracts.ledger.chart import Chart, PostingCode
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.lending import outside_payments
 from protocol.contracts.lending import records as loans
 from protocol.contracts.lending.outside_payments import STEP_GAS_MAX, list_running_loans
 from protocol.contracts.lending.product_records import get_product
-from protocol.contracts.member_claims import repay_claim, take_back
+from protocol.contracts.member_claims import count_claim, take_back
 from protocol.contracts.members.records import get_by_account
-from protocol.contracts.savings import methods as savings
 from protocol.contracts.savings import records as savings_records
-from protocol.contracts.savings.exits import count_waiting
-from protocol.contracts.shares import methods as shares
+from protocol.contracts.savings.reversals import reverse_deposit
 from protocol.contracts.shares.records import CLASSES
+from protocol.contracts.shares.rules import SharesRules
+from protocol.contracts.treasury import cut_off
+from protocol.contracts.treasury.paid_charges import pay_charges, reverse_charges
+from protocol.contracts.treasury.rules import TreasuryRules
 from protocol.types import Address
 from protocol.vm.context import Context
 from protocol.vm.kinds import Choice, Integer
@@ -72,7 +74,11 @@ class Move(Record):
     target: AnyTarget
     number: TargetNumber
     amount: Positive
-    event: Annotated[Uint32, "the payment's number in the history of its loan; 0: there is none"] = 0
+    event: Annotated[
+        Uint32,
+        "a loan payment's number in its history; the number of a payment of charges; "
+        "else the day from which it counts, if that is not its value date; 0: none",
+    ] = 0
 
 
 Parts: TypeAlias = Annotated[tuple[Part, ...], AtMost(PARTS_MAX)]
@@ -102,16 +108,23 @@ def is_target(view: View, member: int, asset: int, part: Part) -> bool:
 
 
 def allocate(
-    ctx: Context, account: Address, asset: int, amount: int, parts: tuple[Part, ...], value_day: int
+    ctx: Context,
+    account: Address,
+    asset: int,
+    amount: int,
+    parts: tuple[Part, ...],
+    value_day: int,
+    loan_day: int = 0,
 ) -> tuple[Move, ...]:
     """Move on an amount that was just credited to a member's current account; the moves sum to the amount.
 
     Args:
         parts: where the money falls short, the last ones get less or nothing.
-        value_day: from which loan payments count, within the limits of `lending.backdate`.
+        value_day: from which the moves count, as far as each target allows. The caller dates its own leg.
+        loan_day: from which loan payments count instead; 0: the value day.
     """
-    allocation = _Allocation(ctx, account, asset, amount, value_day)
-    allocation.note(Target.CLAIM, 0, repay_claim(ctx, account, asset, amount))
+    allocation = _Allocation(ctx, account, asset, amount, value_day, loan_day or value_day)
+    allocation.note_dated(Target.CLAIM, 0, *dated_moves.pay_claim(ctx, account, asset, amount, value_day))
     unnamed = allocation.left
     for part in parts:
         share = min(part.amount, unnamed)
@@ -119,7 +132,7 @@ def allocate(
         if share and is_target(ctx.view, allocation.member, asset, part):
             allocation.serve(part, share)
     allocation.pay_due(unnamed)
-    allocation.note(Target.CHARGES, 0, collect_owed(ctx, account, asset, allocation.left))
+    allocation.note(Target.CHARGES, 0, *pay_charges(ctx, account, asset, allocation.left, value_day))
     allocation.note(Target.CURRENT_ACCOUNT, 0, allocation.left)
     return tuple(allocation.moves)
 
@@ -127,8 +140,11 @@ def allocate(
 class _Allocation:
     """The moves of one amount so far, and what is left of it."""
 
-    def __init__(self, ctx: Context, account: Address, asset: int, amount: int, value_day: int) -> None:
+    def __init__(
+        self, ctx: Context, account: Address, asset: int, amount: int, value_day: int, loan_day: int
+    ) -> None:
         self.ctx, self.account, self.asset, self.left, self.value_day = ctx, account, asset, amount, value_day
+        self.loan_day = loan_day
         self.member, _ = get_by_account(ctx.view, account)
         self.moves: list[Move] = []
 
@@ -139,14 +155,26 @@ class _Allocation:
             self.left -= amount
             self.moves.append(Move(target, number, amount, event))
 
+    def note_dated(self, target: int, number: int, amount: int, day: int) -> None:
+        """Record a move with the day that it was given, unless that is the value day."""
+        is_moved = day != self.value_day and cut_off.is_backdated(self.ctx, self.value_day)
+        self.note(target, number, amount, day if is_moved else 0)
+
     def serve(self, part: Part, amount: int) -> None:
         """Offer an amount to the target of a part."""
         if part.target == Target.LOAN:
             self._pay_loan(part.number, amount, is_only_due=False)
         elif part.target != Target.CURRENT_ACCOUNT:
-            method = savings.deposit if part.target == Target.SAVINGS else shares.pay_instalment
-            if _succeeds(self.ctx, partial(method.call_as, self.ctx, self.account, part.number, amount)):
-                self.note(part.target, part.number, amount)
+            _succeeds(self.ctx, partial(self._put_aside, part, amount))
+
+    def _put_aside(self, part: Part, amount: int) -> None:
+        if part.target == Target.SAVINGS:
+            day = dated_moves.pay_savings(self.ctx, self.account, part.number, amount, self.value_day)
+        else:
+            day = dated_moves.pay_shares(
+                self.ctx, self.account, self.asset, part.number, amount, self.value_day
+            )
+        self.note_dated(part.target, part.number, amount, day)
 
     def pay_due(self, amount: int) -> None:
         """Pay what is due, beginning with the loan whose oldest unpaid instalment is the oldest."""
@@ -156,7 +184,7 @@ class _Allocation:
                 self._pay_loan(number, self.left - kept, is_only_due=True)
 
     def _pay_loan(self, number: int, at_most: int, is_only_due: bool) -> None:
-        paid = outside_payments.pay(self.ctx, self.account, number, at_most, self.value_day, is_only_due)
+        paid = outside_payments.pay(self.ctx, self.account, number, at_most, self.loan_day, is_only_due)
         self.note(Target.LOAN, number, *paid)
 
 
@@ -170,43 +198,73 @@ def _succeeds(ctx: Context, step: Callable[[], object]) -> bool:
 
 
 def reverse_allocation(
-    ctx: Context, account: Address, moves: tuple[Move, ...], amount: int, source: bytes, code: int, ref: bytes
+    ctx: Context,
+    account: Address,
+    moves: tuple[Move, ...],
+    amount: int,
+    source: bytes,
+    code: int,
+    ref: bytes,
+    value_day: int,
 ) -> int:
     """Take an allocated amount back to the account that it came from; returns what the member now owes of it.
 
-    It always posts. Loan payments are reversed where `lending.reverse` allows, and savings are taken back as
-    far as they are not locked. Shares and charges stay. The current account is then debited as far as it
-    goes.
+    It always posts. The moves are undone, and the current account is then debited as far as it goes. The
+    caller dates the legs that have its code.
+
+    Args:
+        value_day: of the allocation.
     """
-    current = account_key(account, Chart.FREE_BALANCE, int.from_bytes(source[22:26], "big"))
+    asset = int.from_bytes(source[22:26], "big")
+    owed = undo_moves(ctx, account, asset, moves, value_day)
+    return owed + take_back(ctx, account, source, amount, code, ref)
+
+
+def undo_moves(ctx: Context, account: Address, asset: int, moves: tuple[Move, ...], value_day: int) -> int:
+    """Return the money of moves to the current account, as of the days that they had.
+
+    What is withdrawn, locked or pledged stays where it is. Returns by how much the member's claim has grown,
+    because it was restored or because interest could not be taken back.
+    """
+    has_inverses = TreasuryRules.of(ctx).whole_reversals
+    before = count_claim(ctx.view, account, asset) if has_inverses else 0
     for move in reversed(moves):
         if move.target == Target.LOAN:
             outside_payments.undo(ctx, move.number, move.event)
-        elif move.target == Target.SAVINGS:
-            _succeeds(ctx, partial(_take_from_savings, ctx, move, current))
-    return take_back(ctx, account, source, amount, code, ref)
+        elif move.target == Target.SAVINGS or _comes_back(ctx, move):
+            _succeeds(ctx, partial(_undo, ctx, account, asset, move, value_day))
+    return max(count_claim(ctx.view, account, asset) - before, 0) if has_inverses else 0
+
+
+def _comes_back(ctx: Context, move: Move) -> bool:
+    """Return whether a move is taken back from somewhere other than savings or the current account."""
+    match move.target:
+        case Target.LOAN | Target.CHARGES:
+            return bool(move.event)
+        case Target.SHARES:
+            return SharesRules.of(ctx).reversals
+    return move.target == Target.CLAIM and TreasuryRules.of(ctx).whole_reversals
+
+
+def _undo(ctx: Context, account: Address, asset: int, move: Move, value_day: int) -> None:
+    day = move.event or value_day
+    match move.target:
+        case Target.SAVINGS:
+            reverse_deposit(
+                ctx, move.number, move.amount, day, account_key(account, Chart.FREE_BALANCE, asset)
+            )
+        case Target.SHARES:
+            dated_moves.take_shares(ctx, account, move.number, move.amount, day)
+        case Target.CLAIM:
+            dated_moves.restore_claim(ctx, account, asset, move.amount, day)
+        case Target.CHARGES:
+            reverse_charges(ctx, account, asset, move.event, move.amount, value_day)
 
 
 def describe_reclaim(
-    credit: bytes, account: Address, asset: int, moves: tuple[Move, ...], amount: int, code: int
+    ctx: Context, credit: bytes, account: Address, asset: int, moves: tuple[Move, ...], amount: int, code: int
 ) -> Reclaim:
-    """Return what `reverse_allocation` would take from a member. Loan payments come back from their loans."""
-    repaid = sum([move.amount for move in moves if move.event])
+    """Return what `reverse_allocation` would take from a member's savings and current account."""
+    elsewhere = sum([move.amount for move in moves if _comes_back(ctx, move)])
     saved = tuple([(move.number, move.amount) for move in moves if move.target == Target.SAVINGS])
-    return Reclaim(credit, account, asset, amount - repaid, saved, code)
-
-
-def count_free_savings(view: View, number: int) -> int:
-    """Return the balance of a savings account, less what is locked or waits to be withdrawn."""
-    account = savings_records.get_savings(view, number)
-    product = savings_records.get_product(view, account.product)
-    bound = account.locked + count_waiting(view, product.asset, number)
-    return savings_records.find_balance(view, number, product) - bound
-
-
-def _take_from_savings(ctx: Context, move: Move, current: bytes) -> None:
-    number = move.number
-    amount = min(move.amount, count_free_savings(ctx.view, number))
-    if amount > 0:
-        savings.lock(ctx, number, amount)
-        savings.seize(ctx, number, amount, current, PostingCode.SAVINGS_REVERSED)
+    return Reclaim(credit, account, asset, amount - elsewhere, saved, code)

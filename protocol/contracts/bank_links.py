@@ -7,11 +7,14 @@ so a chain that does not run `bank` replays as before.
 *Source*: docs/internals/bank.md.
 """
 
+from collections.abc import Callable
+from dataclasses import dataclass
 from typing import Annotated, Final, TypeAlias
 
 from protocol.contracts.ledger.accounts import account_key
 from protocol.contracts.ledger.chart import Chart
 from protocol.types import ContractId
+from protocol.vm.context import Context
 from protocol.vm.contract import compute_contract_address
 from protocol.vm.keys import data_key, uint_key
 from protocol.vm.kinds import Choice, Data, Integer
@@ -148,3 +151,18 @@ def open_transit_item(view: View, account: int, asset: int, day: int, amount: in
         view, ITEMS.key(number), Item(account, b"", asset, day, amount, Target(TargetKind.TRANSIT), day)
     )
     return number
+
+
+@dataclass(frozen=True, slots=True)
+class ReconciledDays:
+    """The service of `bank` that lists each open account of a currency with its last reconciled day."""
+
+    list_days: Callable[[View, int], list[tuple[int, int]]]
+
+
+def find_reconciled_day(ctx: Context, asset: int) -> int | None:
+    """Return the last day up to which every open linked account is reconciled; None: there is no account."""
+    bank = ctx.registry.by_id.get(BANK_ID)
+    if bank is None or not isinstance(bank.service, ReconciledDays):
+        return None
+    return min([day for _, day in bank.service.list_days(ctx.view, asset)], default=None)

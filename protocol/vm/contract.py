@@ -181,6 +181,8 @@ class Contract:
             method; 0: only those pinned to this one.
         guard: while this contract runs, every method of the chain is replaced by what this returns for it.
         proves_records: it is a plugin whose source uses `ctx.proves`, so its rows are never salted.
+        service: the functions that lower contracts may use, as a class that a shared module declares. They
+            post nothing and call no method.
     """
 
     id: ContractId
@@ -199,6 +201,7 @@ class Contract:
     oldest_pin: int = 0
     guard: "Callable[[Contract, Method], Method] | None" = None
     proves_records: bool = False
+    service: object = None
     address: Address = field(init=False)
 
     def __post_init__(self) -> None:

@@ -40,6 +40,7 @@ from protocol.contracts.members.records import BOARD, ROLES, RoleTerms
 from protocol.contracts.members.roles import define_role
 from protocol.contracts.registry.records import DECIDERS
 from protocol.contracts.teller.records import ID as TELLER_ID
+from protocol.contracts.treasury import cut_off
 from protocol.contracts.treasury.records import TREASURER, holds_any
 from protocol.errors import Code
 from protocol.money import check_amount
@@ -194,7 +195,8 @@ def _move_to_transit(ctx: Context, number: int, linked: LinkedAccount, day: int,
     sides = (waiting_key(Chart.IN_TRANSIT, asset), linked.ledger_key)
     (debit, credit), before = sides if amount > 0 else sides[::-1], count_money(view, *sides)
     item = open_transit_item(view, number, asset, day, -amount)
-    post(view, ctx.environment, debit, credit, size, PostingCode.BANK_OPENING, b"#%d" % item)
+    with cut_off.dated(ctx, day, PostingCode.BANK_OPENING):
+        post(view, ctx.environment, debit, credit, size, PostingCode.BANK_OPENING, b"#%d" % item)
     change_issued(view, asset, count_money(view, *sides) - before)
 
 

@@ -16,6 +16,7 @@ from protocol.contracts.bank import (
     payout_records,
     payout_requests,
     queries,
+    reconciled_days,
     records,
     statements,
     tokens,
@@ -120,6 +121,7 @@ CONTRACT: Final = Contract(
         *payroll.ERRORS,
         *tokens.TokenError.types(),
     ),
+    service=reconciled_days.SERVICE,
 )
 
 VERSION_2: Final = replace(
@@ -129,6 +131,7 @@ VERSION_2: Final = replace(
     tables=(
         *CONTRACT.tables,
         own_rows.OWN_ROWS,
+        reconciled_days.OPEN_DAYS,
         unreconciled.UNRECONCILED,
         payees.PAYEES,
         tokens.CHECKED_BALANCES,

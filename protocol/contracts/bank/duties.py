@@ -64,7 +64,9 @@ def describe_reopening(ctx: Context, number: int, item: Item) -> Act:
     stored = MOVES.get(ctx.view, MOVES.key(number))
     moves, code = () if stored is None else stored.moves, PostingCode.BANK_REVERSED
     owner = get_member(ctx.view, item.member).account
-    return replace(act, reclaim=describe_reclaim(ITEMS.key(number), owner, item.asset, moves, amount, code))
+    return replace(
+        act, reclaim=describe_reclaim(ctx, ITEMS.key(number), owner, item.asset, moves, amount, code)
+    )
 
 
 def _list_parties(ctx: Context, asset: int, shares: list[Share]) -> tuple[Address, ...]:

@@ -17,6 +17,8 @@ from protocol.contracts.ledger.legs import post
 from protocol.contracts.members.records import OPEN_STATUSES, MemberStatus, get_member
 from protocol.contracts.teller.claims import start_collection
 from protocol.contracts.teller.records import ID as TELLER_ID
+from protocol.contracts.treasury import cut_off
+from protocol.contracts.treasury.value_dates import DATED_ITEMS, DatedItem
 from protocol.vm.context import Context, fail
 from protocol.vm.view import View
 
@@ -32,10 +34,12 @@ class Movement:
         account: the linked account.
         source: the ledger account that is debited with money in: class 1010, or where an open item waits.
         key: of its entry.
-        day: from which loan payments count.
+        day: from which it counts in the books.
         amount: below 0 for money out.
         item: the number under which it is recorded.
         parts: what a payer wants done with money for a member, beyond what its target says.
+        value_day: from which it counts for a member, where it restores an earlier entry; 0: `day`.
+        loan_day: from which loan payments count; 0: as for the rest.
     """
 
     account: int
@@ -46,6 +50,8 @@ class Movement:
     amount: int
     item: int
     parts: tuple[allocation.Part, ...] = ()
+    value_day: int = 0
+    loan_day: int = 0
 
     @property
     def ref(self) -> bytes:
@@ -97,10 +103,24 @@ def post_against(ctx: Context, movement: Movement, account: bytes) -> None:
     view, source, amount = ctx.view, movement.source, movement.amount
     if account == source:
         return
-    if amount > 0:
-        post(view, ctx.environment, source, account, amount, PostingCode.BANK_RECEIPT, movement.ref)
-    else:
-        post(view, ctx.environment, account, source, -amount, PostingCode.BANK_DEBIT, movement.ref)
+    with cut_off.dated(ctx, movement.day, PostingCode.BANK_RECEIPT, PostingCode.BANK_DEBIT):
+        if amount > 0:
+            post(view, ctx.environment, source, account, amount, PostingCode.BANK_RECEIPT, movement.ref)
+        else:
+            post(view, ctx.environment, account, source, -amount, PostingCode.BANK_DEBIT, movement.ref)
+
+
+def note_dated(ctx: Context, movement: Movement, member: int) -> None:
+    """Record that an item has moved as of its day, and report it if the year of that day is closed."""
+    if cut_off.is_backdated(ctx, movement.day):
+        DATED_ITEMS.put(ctx.view, DATED_ITEMS.key(movement.item), DatedItem(movement.day))
+        cut_off.note_if_closed(ctx, movement.day, movement.asset, movement.amount, member)
+
+
+def get_value_day(view: View, number: int, item: Item) -> int:
+    """Return the day as of which an item is undone. Before the cut-off was adopted, that is its posting."""
+    dated = DATED_ITEMS.peek(view, DATED_ITEMS.key(number))
+    return item.posted if dated is None else dated.value_day
 
 
 def credit_member(
@@ -126,19 +146,24 @@ def credit_member(
     moves: list[Move] = []
 
     def allocate() -> None:
-        moves.extend(allocation.allocate(ctx, row.account, asset, amount, parts, movement.day))
+        day = movement.value_day or movement.day
+        moves.extend(allocation.allocate(ctx, row.account, asset, amount, parts, day, movement.loan_day))
 
     ctx.attempt(ALLOCATION_GAS_MAX, allocate)
     return Placed(member, tuple(moves))
 
 
-def debit_member(ctx: Context, movement: Movement, member: int, moves: tuple[Move, ...] = ()) -> int:
+def debit_member(ctx: Context, movement: Movement, item: Item, moves: tuple[Move, ...]) -> int:
     """Take money out back from a member: from its moves, then the current account, and the rest as a claim.
 
     Returns what the member now owes of it.
     """
+    member, day = item.member, get_value_day(ctx.view, movement.item, item)
     account, amount, code = get_member(ctx.view, member).account, -movement.amount, PostingCode.BANK_REVERSED
-    owed = allocation.reverse_allocation(ctx, account, moves, amount, movement.source, code, movement.ref)
+    with cut_off.dated(ctx, movement.day, code):
+        owed = allocation.reverse_allocation(
+            ctx, account, moves, amount, movement.source, code, movement.ref, day
+        )
     if owed:
         start_collection(ctx.enter(TELLER_ID), account, movement.asset)
     ctx.emit(TakenBack(movement.item, member, movement.asset, amount, owed))

@@ -22,11 +22,13 @@ from protocol.contracts.member_claims import take_back
 from protocol.contracts.members.records import find_by_account
 from protocol.contracts.teller.claims import start_collection
 from protocol.contracts.teller.records import ID as TELLER_ID
+from protocol.contracts.treasury import cut_off
 from protocol.vm.context import Context, fail
 from protocol.vm.view import View
 
 _RELEASED: Final = (PayoutState.FAILED, PayoutState.RETURNED)
 """The member has the money again, so the bank's debit for one of these is taken from them."""
+_CODES: Final = (PostingCode.PAYOUT, PostingCode.PAYOUT_RETURNED, PostingCode.CHARGE, PostingCode.CHARGE_TAX)
 
 
 def list_named(view: View, target: Target) -> list[tuple[int, Payout]]:
@@ -63,7 +65,7 @@ def may_fit(view: View, account: int, target: Target, amount: int) -> bool:
 
 def _post(ctx: Context, movement: Movement, target: Target) -> Placed:
     """Settle the pay-outs through the clearing account, so that the bank account shows one entry."""
-    view = ctx.view
+    view, first = ctx.view, len(ctx.view.journal)
     rows = list_fitting(view, movement.account, target, movement.amount)
     if not rows:
         fail(PayoutError.ENTRY_DIFFERS, "bank.payout_entry", None, target.number)
@@ -82,6 +84,7 @@ def _post(ctx: Context, movement: Movement, target: Target) -> Placed:
             _take_after_release(ctx, movement, number, payout)
     if movement.amount < 0:
         post_against(ctx, movement, clearing)
+    cut_off.date_legs(ctx, first, movement.day, *_CODES)
     return Placed(_find_member(view, target))
 
 

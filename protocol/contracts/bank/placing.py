@@ -10,7 +10,7 @@ from protocol.contracts import allocation
 from protocol.contracts.assets.bank_accounts import change_issued, count_money, note_day
 from protocol.contracts.assets.records import get_moving
 from protocol.contracts.bank.errors import BankError
-from protocol.contracts.bank.movements import Movement, suspense_key
+from protocol.contracts.bank.movements import Movement, get_value_day, suspense_key
 from protocol.contracts.bank.payroll_payments import redirect_reversal
 from protocol.contracts.bank.records import (
     COUNTER,
@@ -32,6 +32,7 @@ from protocol.contracts.bank.rules import get_rules
 from protocol.contracts.bank.targets import get_handler, record
 from protocol.contracts.bank_links import waiting_key
 from protocol.contracts.ledger.chart import Chart
+from protocol.contracts.treasury import cut_off
 from protocol.vm.context import Context, fail
 from protocol.vm.records import replace
 
@@ -80,7 +81,12 @@ def check_day(ctx: Context, linked: LinkedAccount, day: int) -> None:
 
 
 def assign_item(
-    ctx: Context, number: int, amount: int, target: Target, parts: tuple[allocation.Part, ...] = ()
+    ctx: Context,
+    number: int,
+    amount: int,
+    target: Target,
+    parts: tuple[allocation.Part, ...] = (),
+    loan_day: int = 0,
 ) -> int:
     """Move a positive amount of an open item to a target; returns the item that now holds that money.
 
@@ -102,7 +108,10 @@ def assign_item(
         number = COUNTER.count_up(view, "items")
     source, transit = waiting_key(item.open_class, item.asset), waiting_key(Chart.IN_TRANSIT, item.asset)
     before = count_money(view, transit)
-    _place(ctx, Movement(item.account, item.asset, source, item.key, item.day, signed, number, parts), target)
+    movement = Movement(
+        item.account, item.asset, source, item.key, item.day, signed, number, parts, loan_day=loan_day
+    )
+    _place(ctx, movement, target)
     change_issued(view, item.asset, count_money(view, transit) - before)
     return number
 
@@ -128,7 +137,9 @@ def reopen_item(ctx: Context, number: int) -> Item:
     if item.target.kind == TargetKind.TRANSIT and not item.key and get_rules(ctx).lines_clear_transit:
         source, target = transit, Target(TargetKind.TRANSIT)
     before = count_money(view, transit)
-    undo(ctx, Movement(item.account, item.asset, source, item.key, item.day, -item.left, number), item)
+    day = get_value_day(view, number, item)
+    undo(ctx, Movement(item.account, item.asset, source, item.key, day, -item.left, number), item)
+    cut_off.note_if_closed(ctx, day, item.asset, item.left, item.member)
     change_issued(view, item.asset, count_money(view, transit) - before)
     reopened = replace(item, target=target, posted=today, member=0, other=0)
     ITEMS.put(view, ITEMS.key(number), reopened)

@@ -4,7 +4,7 @@ from dataclasses import replace as change
 
 from protocol.contracts.allocation import MOVES_MAX
 from protocol.contracts.bank.errors import BankError
-from protocol.contracts.bank.movements import Movement, Placed, post_against
+from protocol.contracts.bank.movements import Movement, Placed, get_value_day, post_against
 from protocol.contracts.bank.records import (
     COUNTER,
     ITEMS,
@@ -19,6 +19,7 @@ from protocol.contracts.bank.records import (
 )
 from protocol.contracts.bank.targets import get_handler, record
 from protocol.contracts.bank_links import waiting_key
+from protocol.contracts.treasury.rules import TreasuryRules
 from protocol.vm.context import Context, fail
 from protocol.vm.records import replace
 from protocol.vm.view import View
@@ -92,7 +93,8 @@ def _restore_original(ctx: Context, movement: Movement, reversal: Item) -> None:
     if original.open_class:
         post_against(ctx, movement, waiting_key(original.open_class, original.asset))
         return
-    again = change(movement, day=original.day, item=number)
+    day = get_value_day(view, number, original) if TreasuryRules.of(ctx).cut_off else original.day
+    again = change(movement, value_day=day, loan_day=original.day, item=number)
     placed, stored = (
         get_handler(original.target).post(ctx, again, original.target),
         MOVES.get(view, MOVES.key(number)),

@@ -13,6 +13,7 @@ from protocol.contracts.bank.events import StatementApproved
 from protocol.contracts.bank.lists import PART_ROWS, Part, Proof
 from protocol.contracts.bank.own_rows import Share, add_own_rows, list_shares, must_wait, sum_own
 from protocol.contracts.bank.placing import ROW_GAS_MAX, assign_item, check_day, post_entry
+from protocol.contracts.bank.reconciled_days import leave_open
 from protocol.contracts.bank.reconciliation import clamp, reconcile
 from protocol.contracts.bank.records import (
     ACCOUNTS,
@@ -35,10 +36,11 @@ from protocol.contracts.bank.records import (
 from protocol.contracts.bank.rules import get_rules
 from protocol.contracts.bank.unreconciled import free_room, sum_credits
 from protocol.contracts.controls.duties import IMPREST_DUTIES
-from protocol.contracts.controls.gate import judge
+from protocol.contracts.controls.gate import Attempt, judge
 from protocol.contracts.controls.sums import Sums
 from protocol.contracts.controls_rules import ControlsRules
 from protocol.contracts.treasury.records import TREASURER
+from protocol.money import compute_day
 from protocol.vm.context import Context, fail
 from protocol.vm.contract import Signed
 from protocol.vm.declare import method
@@ -106,10 +108,18 @@ def import_statement(ctx: Context, account: AccountId, statement: Inline[Stateme
     number = open_batch(ctx, BatchKind.STATEMENT, account, statement.listing)
     STATEMENTS.put(view, STATEMENTS.key(number), Import(statement))
     ACCOUNTS.put(view, ACCOUNTS.key(account), replace(linked, batch=number))
+    if get_rules(ctx).complete_days and (filed := _find_filing_day(ctx)) <= statement.last_day:
+        leave_open(view, number, filed)
     ctx.emit(StatementApproved(account, number))
     if not statement.listing.rows:
         reconcile(ctx, number, get_batch(ctx, number, BatchKind.STATEMENT), statement)
     return number
+
+
+def _find_filing_day(ctx: Context) -> int:
+    block = ctx.environment
+    filed = block.attempt.filed if isinstance(block.attempt, Attempt) else 0
+    return compute_day(filed, block.utc_offset_seconds) if filed else block.day
 
 
 def _judge_rest(ctx: Context, account: int, asset: int, statement: Statement) -> None:

@@ -12,6 +12,7 @@ from protocol.contracts.bank.movements import (
     Placed,
     credit_member,
     debit_member,
+    note_dated,
     post_against,
     suspense_key,
 )
@@ -27,7 +28,8 @@ from protocol.contracts.treasury.bookings import EQUITY
 from protocol.contracts.treasury.general import GENERAL_CLASSES, general_key, open_general
 from protocol.contracts.treasury.records import ID as TREASURY_ID
 from protocol.contracts.treasury.records import get_fund, get_line
-from protocol.contracts.treasury.spending import spend_at_once
+from protocol.contracts.treasury.rules import TreasuryRules
+from protocol.contracts.treasury.spending import spend_at_once, undo_spending
 from protocol.params import UINT32_MAX
 from protocol.vm.context import Context, fail
 from protocol.vm.records import replace
@@ -90,8 +92,17 @@ def _post_to_budget(ctx: Context, movement: Movement, target: Target) -> Placed:
     if line > UINT32_MAX or get_fund(view, get_line(view, line).fund).asset != movement.asset:
         fail(BankError.TARGET, "bank.budget_line", None, line)
     treasury = ctx.enter(TREASURY_ID)
-    spend_at_once(treasury, line, movement.source, -movement.amount, PostingCode.BANK_DEBIT, movement.ref)
+    spend_at_once(
+        treasury, line, movement.source, -movement.amount, PostingCode.BANK_DEBIT, movement.ref, movement.day
+    )
     return Placed()
+
+
+def _undo_budget(ctx: Context, movement: Movement, item: Item) -> None:
+    if not TreasuryRules.of(ctx).whole_reversals:
+        fail(BankError.FINAL, "bank.final", TargetKind.words()[item.target.kind], movement.item)
+    cost = undo_spending(ctx.enter(TREASURY_ID), item.target.number, movement.amount, movement.day)
+    post_against(ctx, movement, cost)
 
 
 # --- members
@@ -136,7 +147,7 @@ def _undo_member(ctx: Context, movement: Movement, item: Item) -> None:
     key = MOVES.key(movement.item)
     stored = MOVES.get(ctx.view, key)
     kept, undone = _split_moves(() if stored is None else stored.moves, -movement.amount)
-    debit_member(ctx, movement, item.member, undone)
+    debit_member(ctx, movement, item, undone)
     if kept:
         MOVES.put(ctx.view, key, Allocation(kept))
     else:
@@ -156,7 +167,8 @@ def _split_moves(moves: tuple[Move, ...], amount: int) -> tuple[tuple[Move, ...]
         undone.insert(0, replace(move, amount=taken))
         if rest := move.amount - taken:
             stays = Move(allocation.Target.CURRENT_ACCOUNT, 0, rest)
-            kept.append(stays if move.event else replace(move, amount=rest))
+            is_whole = move.target == allocation.Target.LOAN and move.event
+            kept.append(stays if is_whole else replace(move, amount=rest))
     return tuple(kept), tuple(undone)
 
 
@@ -166,7 +178,7 @@ HANDLERS: Final[dict[int, Handler]] = {
     TargetKind.SUSPENSE: Handler(_post_to_suspense),
     TargetKind.TRANSIT: Handler(_post_to_transit, _undo_clearing),
     TargetKind.GENERAL: Handler(_post_to_general, _undo_general),
-    TargetKind.BUDGET_LINE: Handler(_post_to_budget),
+    TargetKind.BUDGET_LINE: Handler(_post_to_budget, _undo_budget),
     TargetKind.MEMBER: _FOR_MEMBERS,
     TargetKind.SHARES: _FOR_MEMBERS,
     TargetKind.LOAN: _FOR_MEMBERS,
@@ -198,5 +210,6 @@ def record(ctx: Context, movement: Movement, target: Target, placed: Placed) -> 
         other=placed.other,
     )
     ITEMS.put(ctx.view, ITEMS.key(movement.item), item)
+    note_dated(ctx, movement, placed.member)
     if any(move.target != allocation.Target.CURRENT_ACCOUNT for move in placed.moves):
         MOVES.put(ctx.view, MOVES.key(movement.item), Allocation(placed.moves))

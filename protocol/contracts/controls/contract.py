@@ -6,6 +6,7 @@ from typing import Final
 
 from protocol.contracts.controls import (
     amount_changes,
+    back_interest,
     ballot_desks,
     barred_letters,
     bylaws,
@@ -105,6 +106,7 @@ CONTRACT: Final = Contract(
     ),
     errors=ControlsError.types(),
     guard=partial(guard, 1),
+    service=back_interest.SERVICE,
 )
 
 VERSION_2: Final = replace(

@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from typing import Annotated, Final
 
 from protocol.contracts.acts import Reclaim
-from protocol.contracts.allocation import PARTS_MAX, count_free_savings
+from protocol.contracts.allocation import PARTS_MAX
 from protocol.contracts.controls.records import ID
 from protocol.contracts.ledger import holds
 from protocol.contracts.ledger.accounts import account_key, get_account, open_account
@@ -16,6 +16,7 @@ from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.ledger.liens import compute_spendable
 from protocol.contracts.savings import methods as savings
 from protocol.contracts.savings.records import ACCOUNTS
+from protocol.contracts.savings.reversals import count_free_savings
 from protocol.crypto import sha256
 from protocol.types import Address
 from protocol.vm.context import Context, fail

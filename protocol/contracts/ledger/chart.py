@@ -81,6 +81,7 @@ class PostingCode(Choice):
     CASH_PENDING: Final = 1640
     CASH_REFUNDED: Final = 1642
     CLAIM_REPAID: Final = 1644
+    CLAIM_RESTORED: Final = 1646
     CASH_SHORT: Final = 1660
     CASH_OVER: Final = 1662
     CASH_HANDED_OVER: Final = 1664
@@ -110,6 +111,7 @@ class PostingCode(Choice):
     SHARES_REFUNDED: Final = 2312
     SHARES_CLAIMED: Final = 2314
     SHARES_TRANSFERRED: Final = 2320
+    SHARES_REVERSED: Final = 2322
 
     SURPLUS_DECLARED: Final = 2402
     SURPLUS_TAX: Final = 2404
@@ -120,6 +122,7 @@ class PostingCode(Choice):
 
     CHARGE: Final = 2602
     CHARGE_TAX: Final = 2604
+    CHARGE_REFUNDED: Final = 2606
 
     SAVINGS_ACCRUED: Final = 3002
     SAVINGS_ACCRUED_BACK: Final = 3004
@@ -128,6 +131,7 @@ class PostingCode(Choice):
     SAVINGS_IN: Final = 3010
     SAVINGS_OUT: Final = 3012
     SAVINGS_OUT_QUEUED: Final = 3014
+    SAVINGS_INTEREST_BACK: Final = 3016
 
     LOAN_ACCRUED: Final = 3102
     LOAN_ACCRUED_BACK: Final = 3104

@@ -4,7 +4,7 @@ from dataclasses import replace
 from typing import Final
 
 from protocol.contracts import deferrals
-from protocol.contracts.savings import deposits, exits, interest, methods, queries, take_over
+from protocol.contracts.savings import deposits, exits, history, interest, methods, queries, take_over
 from protocol.contracts.savings.errors import DepositsError, SavingsError
 from protocol.contracts.savings.records import (
     ACCOUNTS,
@@ -80,4 +80,5 @@ VERSION_3: Final = replace(
 VERSION_4: Final = replace(
     VERSION_3,
     version=4,
+    tables=(*VERSION_3.tables, history.DAYS, history.YEAR_FRACTIONS),
 )

@@ -30,6 +30,7 @@ from protocol.contracts.ledger.accounts import account_key, open_account
 from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.legs import leg
 from protocol.contracts.members.records import MemberId
+from protocol.contracts.savings.history import YEAR_FRACTIONS, DayMovement, YearFraction, note_movement
 from protocol.contracts.savings.rates import (
     add_to_sums,
     advance_sums,
@@ -57,7 +58,7 @@ from protocol.contracts.savings.records import (
 from protocol.contracts.savings.rules import SavingsRules
 from protocol.contracts.treasury.cut_off import note_accrued
 from protocol.contracts.treasury.taxes import TaxKind, open_tax_account
-from protocol.contracts.treasury.years import find_new_year
+from protocol.contracts.treasury.years import find_new_year, find_year
 from protocol.elections.decision import WHOLE_BP
 from protocol.finance.day_count import ACCRUAL_UNIT, POSITIONS_KEPT
 from protocol.money import Rounding, check_amount, date_from_days, days_from_date, mul_div
@@ -147,6 +148,8 @@ def settle(ctx: Context, number: int, account: Account, product: Product) -> Acc
         if not amount:
             continue
         balance += net
+        if len(product.floors) > 1:
+            note_movement(ctx, number, product, day, DayMovement(net))
         account = replace(
             account,
             earned=account.earned - amount * ACCRUAL_UNIT,
@@ -235,6 +238,13 @@ def settle_total(ctx: Context, number: int, product: Product) -> None:
     _settle_total(ctx, number, product, 0, (none, none))
 
 
+def correct_earned(ctx: Context, account: Account, product: Product, more: int, base: int) -> Account:
+    """Add exact interest to a settled account and to the sum, and give the account another base."""
+    change = (_subtract(product, account.base, base), [0] * len(product.floors))
+    _settle_total(ctx, account.product, product, -more, change)
+    return replace(account, earned=account.earned + more, base=base)
+
+
 def change_balance(
     ctx: Context,
     number: int,
@@ -252,6 +262,7 @@ def change_balance(
         credited: interest that the account has got.
     """
     assert account.as_of == ctx.environment.day, "what it has earned depends on what it had"
+    note_movement(ctx, number, product, account.as_of, DayMovement(after - before, put_in))
     month = max(account.put_in + put_in, 0) if product.kind == ProductKind.REGULAR else 0
     base, gone = after, 0
     if product.kind == ProductKind.DEPOSITS:
@@ -302,6 +313,9 @@ def _settle_total(
     if new_year is not None:
         none, booked = [0] * len(product.floors), row.booked
         row = _grow_total(ctx, number, product, row, new_year, 0, (none, none))
+        if SavingsRules.of(ctx).value_dates:
+            fraction = YearFraction(row.earned - row.booked * ACCRUAL_UNIT)
+            YEAR_FRACTIONS.put(ctx.view, YEAR_FRACTIONS.key(number, find_year(ctx) - 1), fraction)
         note_accrued(ctx, *_accrual_keys(number, product), row.booked - booked)
     row = _grow_total(ctx, number, product, row, ctx.environment.day, gone, change)
     TOTALS.put(ctx.view, TOTALS.key(number), row)

@@ -581,7 +581,8 @@ def seize(ctx: Context, number: int, amount: int, target: bytes, code: int) -> N
     product = get_product(view, account.product)
     account = settle(inside, number, account, product)
     before = find_balance(view, number, product)
-    is_never_paid = code == PostingCode.SAVINGS_REVERSED and product.kind == ProductKind.DEPOSITS
+    has_contributions = product.kind == ProductKind.DEPOSITS or SavingsRules.of(ctx).value_dates
+    is_never_paid = code == PostingCode.SAVINGS_REVERSED and has_contributions
     put_in = -amount if is_never_paid else 0  # a set-off leaves the contributions as they were
     account = change_balance(inside, number, account, product, before, before - amount, put_in)
     put_savings(view, number, replace(account, locked=account.locked - amount))

@@ -39,6 +39,10 @@ class SavingsRules(RuleSet, contract=30):
         3, "Crediting interest continues in the next block, without waiting a second.", for_members=False
     )
 
-    value_dates = since(4, "A deposit earns interest from its value date, even if it is posted later.")
+    value_dates = since(
+        4,
+        "A deposit earns interest from its value date, even if it is posted later.",
+        "A reversed deposit loses its interest, even if that has been credited.",
+    )
 
     TRANSITIONS = ((2, "Existing deposits keep the rate that they have when this change takes effect."),)

@@ -21,6 +21,7 @@ from protocol.contracts.open_book import (
     get_open_book,
     take_over_method,
 )
+from protocol.contracts.savings.history import DayMovement, note_movement
 from protocol.contracts.savings.interest import find_posting, join_total, skip_today
 from protocol.contracts.savings.methods import start_daily_job
 from protocol.contracts.savings.rates import extend_rates, keep_own_rates
@@ -101,6 +102,8 @@ def take_over(
     open_account(view, ledger_key(account, terms))
     bring_in(ctx, ledger_key(account, terms), -balance)
     bring_in(ctx, account_key(ADDRESS_OF, Chart.INTEREST_PAYABLE, terms.asset, product), -interest)
+    if terms.kind == ProductKind.REGULAR:
+        note_movement(ctx, account, terms, since, DayMovement(put_in=old.put_in))
     joined = join_total(ctx, account, old, terms)
     put_savings(view, account, skip_today(ctx, joined, terms) if is_paid and since == book.day else joined)
     bind(view, member, ID)

@@ -4,7 +4,7 @@ from dataclasses import replace
 from typing import Final
 
 from protocol.contracts import deferrals
-from protocol.contracts.shares import methods, queries, queue, take_over, transfers
+from protocol.contracts.shares import methods, queries, queue, reversals, take_over, transfers
 from protocol.contracts.shares.errors import SharesError, TransferError
 from protocol.contracts.shares.records import (
     CLASSES,
@@ -95,4 +95,5 @@ VERSION_3: Final = replace(
 VERSION_4: Final = replace(
     VERSION_3,
     version=4,
+    events=(*VERSION_3.events, reversals.PurchaseReversed.TYPE),
 )

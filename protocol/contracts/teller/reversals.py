@@ -44,7 +44,9 @@ def _describe_reversal(ctx: Context, teller: Address, asset: int, number: int, _
     row, split = _get_receipt(ctx, receipt), SPLITS.peek(ctx.view, receipt.key_in(SPLITS))
     parties = (row.member,) if teller in (ctx.actor, row.member) else (row.member, teller)
     moves = () if split is None else split.moves
-    reclaim = describe_reclaim(receipt.key, row.member, asset, moves, row.amount, PostingCode.CASH_REVERSED)
+    reclaim = describe_reclaim(
+        ctx, receipt.key, row.member, asset, moves, row.amount, PostingCode.CASH_REVERSED
+    )
     return Act(DutyKind.REVIEW, parties, row.amount, asset, checkers=(TREASURER,), reclaim=reclaim)
 
 
@@ -78,7 +80,9 @@ def reverse(ctx: Context, teller: Address, asset: AssetId, receipt: ReceiptNumbe
         fail(TellerError.NO_REASON, "teller.reason")
     till, split = void(ctx, found, row, ReceiptState.REVERSED), SPLITS.get(view, found.key_in(SPLITS))
     moves, ref = () if split is None else split.moves, compute_ref(found, row)
-    owed = reverse_allocation(ctx, row.member, moves, row.amount, till, PostingCode.CASH_REVERSED, ref)
+    owed = reverse_allocation(
+        ctx, row.member, moves, row.amount, till, PostingCode.CASH_REVERSED, ref, row.day
+    )
     REVERSALS.put(view, found.key_in(REVERSALS), Reversal(ctx.actor, reason, owed))
     if owed:
         start_collection(ctx, row.member, asset)

@@ -11,6 +11,7 @@ from protocol.contracts.ledger.books import find_balance, sum_leading
 from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.legs import leg
 from protocol.contracts.open_book import check_no_open_book
+from protocol.contracts.treasury.cut_off import check_reconciled
 from protocol.contracts.treasury.errors import TreasuryError
 from protocol.contracts.treasury.funds import YearClosed
 from protocol.contracts.treasury.queries import bound_balance
@@ -71,6 +72,7 @@ def close_year(ctx: Context, asset: AssetId, year: Year) -> Balance:
     oldest = _find_oldest_open(view, asset, year)
     if oldest < year:
         fail(TreasuryError.YEAR_ORDER, "treasury.oldest_year", oldest, year)
+    check_reconciled(ctx, asset, year)
     results = list_results(view, asset, year, year)
     income, cost = sum_leading(results, 4), sum_leading(results, 5)
     check_amount(abs(income - cost))

@@ -9,13 +9,14 @@ from protocol.contracts.treasury import (
     closing,
     cut_off,
     funds,
+    paid_charges,
     queries,
     spending,
     take_over,
     value_dates,
     years,
 )
-from protocol.contracts.treasury.errors import BookkeepingError, CashEntryError, TreasuryError
+from protocol.contracts.treasury.errors import BookkeepingError, CashEntryError, CutOffError, TreasuryError
 from protocol.contracts.treasury.records import COUNTER, FUNDS, ID, LINES, PAYMENTS, STREAMS, TIERS, YEARS
 from protocol.vm.contract import Contract
 from protocol.vm.events import event_types
@@ -128,7 +129,7 @@ VERSION_4: Final = replace(
         bookings.book_dated,
     ),
     queries=(*VERSION_3.queries, account_names.query_account_names, bookings.query_voucher_day),
-    errors=(*VERSION_3.errors, *BookkeepingError.types()),
+    errors=(*VERSION_3.errors, *CutOffError.types(), *BookkeepingError.types()),
     tables=(
         *VERSION_3.tables,
         cut_off.CUT_OFF,
@@ -136,5 +137,10 @@ VERSION_4: Final = replace(
         bookings.VOUCHER_DAYS,
         value_dates.MOVED_DATES,
         value_dates.MOVED_DATE_COUNTER,
+        value_dates.DATED_ROWS,
+        value_dates.DATED_ITEMS,
+        paid_charges.PAID_CHARGES,
+        paid_charges.PAID_CHARGES_COUNTER,
     ),
+    events=(*VERSION_3.events, value_dates.DateMoved.TYPE),
 )

@@ -11,9 +11,12 @@ from contextlib import contextmanager
 from typing import Any, Final
 
 from protocol import codec
+from protocol.contracts.bank_links import find_reconciled_day
 from protocol.contracts.ledger.accounts import AccountName, Side
+from protocol.contracts.treasury.errors import CutOffError
 from protocol.contracts.treasury.records import ID
 from protocol.contracts.treasury.rules import TreasuryRules
+from protocol.contracts.treasury.value_dates import DATED_ROWS, DatedRow, MovedDate, Reason, note_moved
 from protocol.contracts.treasury.years import (
     Late,
     add_late,
@@ -23,7 +26,7 @@ from protocol.contracts.treasury.years import (
     note_late,
     note_late_class,
 )
-from protocol.vm.context import Context
+from protocol.vm.context import Context, fail
 from protocol.vm.keys import data_key, uint_key
 from protocol.vm.tables import Table
 
@@ -75,17 +78,70 @@ def note_leg(ctx: Context, day: int, debit: bytes, credit: bytes, amount: int) -
     note(ctx, day, credit, -amount)
 
 
-@contextmanager
-def dated(ctx: Context, day: int, *codes: int) -> Iterator[None]:
-    """Count the legs that the block posts with one of these posting codes for the year of an earlier day.
+def is_closed(ctx: Context, asset: int, day: int) -> bool:
+    """Return whether a day lies in a year that is closed."""
+    year = get_calendar(ctx.view).compute_year(day)
+    return year < find_year(ctx) and year <= find_newest_closed(ctx.view, asset)
 
-    Other legs keep today's date, because the same call may also accrue this year's interest. Nested blocks
-    must name different codes, or a leg counts twice.
+
+def note_if_closed(ctx: Context, day: int, asset: int, amount: int, member: int = 0) -> None:
+    """Report an entry that the books count from today, because the year of its date is closed."""
+    if is_backdated(ctx, day) and is_closed(ctx, asset, day):
+        note_moved(ctx, MovedDate(asset, abs(amount), day, ctx.environment.day, Reason.YEAR_CLOSED, member))
+
+
+def is_backdated(ctx: Context, day: int) -> bool:
+    """Return whether a day lies before today, on a chain whose books follow value dates."""
+    return day < ctx.environment.day and TreasuryRules.of(ctx).cut_off
+
+
+@contextmanager
+def dated(ctx: Context, day: int, *codes: int, share_class: int = 0) -> Iterator[None]:
+    """Give a value date to the legs that the block posts with these codes, and count them for its year.
+
+    Other legs keep today's date, because the same call may also accrue this year's interest. Where blocks are
+    nested, the innermost one that dates a leg decides.
     """
     first = len(ctx.view.journal)
     yield
-    for row in ctx.view.journal[first:] if day < ctx.environment.day else ():
+    date_legs(ctx, first, day, *codes, share_class=share_class)
+
+
+def date_legs(ctx: Context, first: int, day: int, *codes: int, share_class: int = 0) -> None:
+    """Do what `dated` does from a position of `view.journal` on, for a day that is known only afterwards."""
+    for debit, credit, amount in _stamp(ctx, first, day, codes, share_class):
+        note_leg(ctx, day, debit, credit, amount)
+
+
+@contextmanager
+def stamped(ctx: Context, day: int, *codes: int) -> Iterator[None]:
+    """Give legs a value date as `dated` does, for a caller that works out their cut-off itself."""
+    first = len(ctx.view.journal)
+    yield
+    _stamp(ctx, first, day, codes, 0)
+
+
+def _stamp(
+    ctx: Context, first: int, day: int, codes: tuple[int, ...], share_class: int
+) -> list[tuple[bytes, bytes, int]]:
+    """Store the value date of journal rows from a position on; returns their legs."""
+    view, legs = ctx.view, []
+    for row in view.journal[first:] if is_backdated(ctx, day) else ():
         fields: Any = codec.decode_own(row.raw)
         contra, side, amount, code = fields[3:7]
-        if side == Side.DEBIT and code in codes:
-            note_leg(ctx, day, row.account, contra, amount)
+        key = DATED_ROWS.key(row.account, row.sequence)
+        if code in codes and DATED_ROWS.peek(view, key) is None:
+            debit = amount if side == Side.DEBIT else -amount
+            is_year_closed = is_closed(ctx, int.from_bytes(row.account[22:26], "big"), day)
+            DATED_ROWS.put(view, key, DatedRow(day, ctx.environment.day, debit, is_year_closed, share_class))
+            if debit > 0:
+                legs.append((row.account, contra, amount))
+    return legs
+
+
+def check_reconciled(ctx: Context, asset: int, year: int) -> None:
+    """Check that the bank has reported every entry of a year: NOT_RECONCILED."""
+    reconciled = find_reconciled_day(ctx, asset) if TreasuryRules.of(ctx).closing_waits else None
+    last_day = get_calendar(ctx.view).compute_last_day(year)
+    if reconciled is not None and reconciled < last_day:
+        fail(CutOffError.NOT_RECONCILED, "treasury.not_reconciled", last_day, reconciled)

@@ -80,6 +80,19 @@ class TreasuryError(ContractError):
     # fmt: on
 
 
+class CutOffError(ContractError):
+    """Why a year cannot be finished yet (version 4)."""
+
+    # fmt: off
+    NOT_RECONCILED = (2060, Retry.LATER,
+        ("A linked bank account is not reconciled up to the last day of this year.",
+         "For each open account, import a statement that was downloaded after the year's end. "
+         "See: coop bank status"),
+        ("有关联的银行账户尚未对账至本年度最后一天。",
+         "请为每个在用的账户导入年度结束后下载的对账单。查看：coop bank status"))
+    # fmt: on
+
+
 class CashEntryError(ContractError):
     """Why a journal entry against a bank account, a till or a shortage is refused (version 3)."""
 

@@ -10,6 +10,7 @@ from protocol.contracts.ledger.books import compute_result, find_balance, list_b
 from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.legs import leg
 from protocol.contracts.members.records import RoleName
+from protocol.contracts.treasury.cut_off import check_reconciled
 from protocol.contracts.treasury.errors import TreasuryError
 from protocol.contracts.treasury.general import GeneralClass, general_key, open_general
 from protocol.contracts.treasury.records import (
@@ -246,6 +247,8 @@ def lapse(ctx: Context, line: LineId) -> Amount:
     this_year = find_year(ctx)
     if row.carry or row.year >= this_year:
         fail(TreasuryError.TOO_EARLY, "treasury.line_year", None if row.carry else row.year + 1, this_year)
+    if TreasuryRules.of(ctx).closing_waits:
+        check_reconciled(ctx, get_fund(view, row.fund).asset, row.year)
     left = row.left
     if not left:
         fail(TreasuryError.NOTHING, "treasury.lapse", 0, 0)

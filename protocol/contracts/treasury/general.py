@@ -2,12 +2,13 @@
 
 from typing import Final
 
-from protocol.contracts.ledger.accounts import account_key, open_account
+from protocol.contracts.ledger.accounts import account_key, get_account, open_account
 from protocol.contracts.ledger.chart import Chart
+from protocol.contracts.ledger.legs import post
 from protocol.contracts.treasury.errors import TreasuryError
 from protocol.contracts.treasury.records import ADDRESS_OF
 from protocol.types import Address
-from protocol.vm.context import fail
+from protocol.vm.context import Context, fail
 from protocol.vm.contract import compute_contract_address
 from protocol.vm.kinds import Choice
 from protocol.vm.view import View
@@ -58,3 +59,15 @@ def general_key(account_class: int, asset: int, sub: int = 0) -> bytes:
 def open_general(view: View, account: bytes) -> None:
     """Open a general account. It may stand on either side, as depreciation and overdrafts of old books do."""
     open_account(view, account, flags=0 if account[:20] == _OWNER else None)
+
+
+def refund_tax(ctx: Context, payable: bytes, target: bytes, amount: int, code: int, ref: bytes = b"") -> None:
+    """Give tax back to a member. What the co-op has remitted already becomes its claim in class 1610."""
+    view, row = ctx.view, get_account(ctx.view, payable)
+    held = 0 if row is None else max(min(amount, row.available), 0)
+    if held:
+        post(view, ctx.environment, payable, target, held, code, ref)
+    if held < amount:
+        claim = general_key(Chart.OTHER_CLAIMS, int.from_bytes(target[22:26], "big"))
+        open_general(view, claim)
+        post(view, ctx.environment, claim, target, amount - held, code, ref)

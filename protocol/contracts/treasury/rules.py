@@ -39,6 +39,14 @@ class TreasuryRules(RuleSet, contract=20):
         "An entry that is posted after the end of its year counts for that year until the year is closed.",
         "A value date that cannot be honoured appears in the exceptions report.",
     )
+    closing_waits = since(
+        4,
+        "A year can be closed, and its budget can lapse, only when every open linked bank account is "
+        "reconciled up to its last day.",
+    )
+    whole_reversals = since(
+        4, "A reversed payment restores the charges, the claim or the budget line that it had settled."
+    )
     tax_accounts = since(
         4,
         "Tax on interest, on dividends and on new charges is credited to a sub-account of its own.",

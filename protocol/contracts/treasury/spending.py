@@ -13,6 +13,7 @@ from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.legs import leg
 from protocol.contracts.members.records import BOARD
 from protocol.contracts.members.roles import is_active
+from protocol.contracts.treasury import cut_off
 from protocol.contracts.treasury.errors import TreasuryError
 from protocol.contracts.treasury.records import (
     ADDRESS_OF,
@@ -117,8 +118,8 @@ def _check_payee(view: View, payee: Address) -> None:
         fail(Code.NO_ACCOUNT, "treasury.payee", None, payee)
 
 
-def _check_line(ctx: Context, row: Line, amount: int) -> None:
-    year = find_year(ctx)
+def _check_line(ctx: Context, row: Line, amount: int, year: int = 0) -> None:
+    year = year or find_year(ctx)
     if year < row.year or (year > row.year and not row.carry):
         fail(TreasuryError.LINE_YEAR, "treasury.line_year", row.year, year)
     if amount > row.left:
@@ -225,16 +226,35 @@ def pay_due(ctx: Context, payment: PaymentId) -> State:
     return pay(ctx, payment) if state == PaymentState.APPROVED else state
 
 
-def spend_at_once(ctx: Context, number: int, credit: bytes, amount: int, code: int, ref: bytes) -> None:
+def spend_at_once(
+    ctx: Context, number: int, credit: bytes, amount: int, code: int, ref: bytes, day: int
+) -> None:
     """Charge a budget line with money that has already left an account, for a contract that has approved it.
 
     Raises:
         CallFailed: LINE_YEAR, BUDGET.
     """
-    line = get_line(ctx.view, number)
-    _check_line(ctx, line, amount)
+    line, year = get_line(ctx.view, number), _find_cost_year(ctx, int.from_bytes(credit[22:26], "big"), day)
+    _check_line(ctx, line, amount, year)
     LINES.put(ctx.view, LINES.key(number), replace(line, committed=line.committed + amount))
-    _book_cost(ctx, number, lambda _asset: credit, amount, code, ref)
+    with cut_off.dated(ctx, day, code, PostingCode.FUND_USED):
+        _book_cost(ctx, number, lambda _asset: credit, amount, code, ref, year)
+
+
+def undo_spending(ctx: Context, number: int, amount: int, day: int) -> bytes:
+    """Give a line and its fund an amount back; returns the expense account, which the caller credits."""
+    view, line = ctx.view, get_line(ctx.view, number)
+    fund = get_fund(view, line.fund)
+    with cut_off.dated(ctx, day, PostingCode.FUND_USED):
+        leg(ctx, surplus_key(fund.asset), reserve_key(line.fund, fund.asset), amount, PostingCode.FUND_USED)
+    note_released(ctx, fund.asset, -amount, _find_cost_year(ctx, fund.asset, day))
+    LINES.put(view, LINES.key(number), replace(line, spent=line.spent - amount))
+    FUNDS.put(view, FUNDS.key(line.fund), replace(fund, allotted=check_amount(fund.allotted + amount)))
+    return account_key(ADDRESS_OF, Chart.EXPENSES, fund.asset, number)
+
+
+def _find_cost_year(ctx: Context, asset: int, day: int) -> int:
+    return min(cut_off.list_years(ctx, asset, day), default=find_year(ctx))
 
 
 def _spend(ctx: Context, number: int, payee: Address, amount: int) -> None:
@@ -243,7 +263,13 @@ def _spend(ctx: Context, number: int, payee: Address, amount: int) -> None:
 
 
 def _book_cost(
-    ctx: Context, number: int, find_credit: Callable[[int], bytes], amount: int, code: int, ref: bytes = b""
+    ctx: Context,
+    number: int,
+    find_credit: Callable[[int], bytes],
+    amount: int,
+    code: int,
+    ref: bytes = b"",
+    year: int = 0,
 ) -> None:
     """Book a committed cost against the account for the line's asset, and free the fund's reserve for it."""
     view = ctx.view
@@ -255,7 +281,7 @@ def _book_cost(
     open_account(view, cost)
     open_account(view, claim)
     leg(ctx, reserve_key(line.fund, asset), surplus_key(asset), amount, PostingCode.FUND_USED)
-    note_released(ctx, asset, amount)
+    note_released(ctx, asset, amount, year)
     leg(ctx, cost, claim, amount, code, ref)
     LINES.put(
         view, LINES.key(number), replace(line, spent=line.spent + amount, committed=line.committed - amount)

@@ -1,21 +1,52 @@
-"""The limit on value dates, and the record of each date that the ledger could not honour.
+"""Value dates beside the journal, their limit, and the record of each date that could not be honoured.
 
 *Source*: docs/internals/ledger.md#treasury.
 """
 
 from typing import Annotated, Final
 
+from protocol.contracts.bank_links import Day
 from protocol.contracts.treasury.records import ID
 from protocol.contracts.treasury.rules import TreasuryRules
 from protocol.vm.context import Context
-from protocol.vm.keys import uint_key
+from protocol.vm.events import EventRecord, event
+from protocol.vm.keys import data_key, uint_key
 from protocol.vm.kinds import Choice
 from protocol.vm.records import Record
 from protocol.vm.tables import Table
-from protocol.vm.values import Amount, AssetId, Uint8, Uint32
+from protocol.vm.values import Amount, AssetId, Balance, Uint8, Uint16, Uint32
+from protocol.vm.view import View
 
 VALUE_DAYS_MAX: Final = 180
 """A value date lies at most this many days before the day of posting."""
+
+
+class DatedRow(Record):
+    """Journal rows whose value date lies before the day of their posting."""
+
+    value_day: Uint32
+    posted: Uint32
+    debit: Annotated[Balance, "below 0: a credit"]
+    is_year_closed: Annotated[
+        bool, "the year of its value date was closed, so no figure of it counts the row"
+    ]
+    share_class: Annotated[Uint16, "of a payment for shares; else 0"] = 0
+
+
+class DatedItem(Record):
+    """Items of `bank` that reached their target as of a day before that of their posting."""
+
+    value_day: Uint32
+
+
+DATED_ROWS: Final = Table(ID, 110, "dated_row", (data_key("account", 30), uint_key("sequence", 48)), DatedRow)
+DATED_ITEMS: Final = Table(ID, 111, "dated_item", (uint_key("item", 48),), DatedItem)
+
+
+def find_value_day(view: View, account: bytes, sequence: int) -> int | None:
+    """Return the value date of a journal row; None: it is the day of posting."""
+    row = DATED_ROWS.peek(view, DATED_ROWS.key(account, sequence))
+    return None if row is None else row.value_day
 
 
 class Reason(Choice):
@@ -50,8 +81,29 @@ MOVED_DATES: Final = Table(ID, 20, "moved_date", (uint_key("posted", 32), uint_k
 MOVED_DATE_COUNTER: Final = Table(ID, 21, "moved_date_counter", (), MovedDateCounter)
 
 
+@event(ID, 110, zh="{amount}的起息日应为{value_day}，现自{effective_day}起算")
+class DateMoved(EventRecord):
+    """An entry counts from a later day than its value date."""
+
+    asset: AssetId
+    amount: Amount
+    value_day: Day
+    effective_day: Day
+    reason: Annotated[Uint8, Reason]
+    member: Annotated[Uint32, "0: none"]
+    loan: Annotated[Uint32, "0: none"]
+
+
 def note_moved(ctx: Context, moved: MovedDate) -> None:
     """Record an entry for the exceptions report, if it counts from a later day than its value date."""
     if moved.amount and moved.value_day < moved.effective_day and TreasuryRules.of(ctx).cut_off:
         number = MOVED_DATE_COUNTER.count_up(ctx.view, "moved")
         MOVED_DATES.put(ctx.view, MOVED_DATES.key(ctx.environment.day, number), moved)
+        days = (moved.value_day, moved.effective_day)
+        ctx.emit(DateMoved(moved.asset, moved.amount, *days, moved.reason, moved.member, moved.loan))
+
+
+def find_earliest_day(ctx: Context, day: int, began: int) -> tuple[int, int]:
+    """Return the day that an account can give to a value date, and the `Reason` in case they differ."""
+    oldest = ctx.environment.day - VALUE_DAYS_MAX
+    return max(day, began, oldest), Reason.TOO_OLD if oldest > began else Reason.BEFORE_OPENING

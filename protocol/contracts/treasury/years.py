@@ -194,10 +194,14 @@ def _is_swept_after(view: View, asset: int, account_class: int, year: int) -> bo
 # --- what closed years have left
 
 
-def note_released(ctx: Context, asset: int, amount: int) -> None:
-    """Note that a fund has freed an amount for a cost of the running year; below 0: it has got it back."""
+def note_released(ctx: Context, asset: int, amount: int, year: int = 0) -> None:
+    """Note that a fund has freed an amount for a cost; below 0: it has got it back.
+
+    Args:
+        year: of the cost; 0: the running one.
+    """
     if TreasuryRules.of(ctx).business_years:
-        key = RELEASED.key(asset, find_year(ctx))
+        key = RELEASED.key(asset, year or find_year(ctx))
         balance = (RELEASED.get(ctx.view, key) or Released()).balance + amount
         check_amount(abs(balance))
         RELEASED.put(ctx.view, key, Released(balance))

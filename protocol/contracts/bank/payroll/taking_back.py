@@ -22,6 +22,7 @@ from protocol.contracts.bank.records import (
 )
 from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.legs import post
+from protocol.contracts.treasury import cut_off
 from protocol.vm.context import Context
 from protocol.vm.records import replace
 
@@ -70,7 +71,8 @@ def _set_off(ctx: Context, employer: int, progress: Progress, at_most: int) -> P
         if amount := min(at_most, pooled.left):
             receipts, debits = suspense_key(debit.asset, 1), suspense_key(debit.asset, -1)
             ref = b"#%d" % progress.item
-            post(view, ctx.environment, receipts, debits, amount, PostingCode.BANK_REVERSED, ref)
+            with cut_off.dated(ctx, debit.day, PostingCode.BANK_REVERSED):
+                post(view, ctx.environment, receipts, debits, amount, PostingCode.BANK_REVERSED, ref)
             ITEMS.put(view, ITEMS.key(progress.pool), replace(pooled, settled=pooled.settled + amount))
             debit = replace(debit, settled=debit.settled + amount)
         WAITING.put(view, WAITING.key(employer, 1, progress.pool), Waiting())

@@ -198,7 +198,9 @@ def test_a_payment_counts_from_its_value_day_and_is_reversed_whole(coop, member,
     assert late > due and [(move.target, move.amount) for move in moves] == [(LOAN, due)]
     assert (book_of(coop, loan).count_due(), book_of(coop, loan).row(0).paid_day) == (0, day)
     ctx, source = open_context(coop), account_key(coop.till.address, Chart.CASH, 1)
-    assert reverse_allocation(ctx, member.address, moves, due, source, PostingCode.CASH_REVERSED, b"") == 0
+    assert (
+        reverse_allocation(ctx, member.address, moves, due, source, PostingCode.CASH_REVERSED, b"", day) == 0
+    )
     coop.state.apply(ctx.view.collect_writes())
     assert (book_of(coop, loan).count_due(), current(coop, member)) == (late, before - due)
 

@@ -1,0 +1,73 @@
+"""The moves of incoming money to a claim, savings and shares as of a value date, and their inverses.
+
+Each move returns the day that it was given, which its inverse needs.
+
+*Source*: docs/internals/value-dates.md.
+"""
+
+from protocol.contracts.ledger.accounts import account_key
+from protocol.contracts.ledger.chart import Chart, PostingCode
+from protocol.contracts.ledger.legs import post
+from protocol.contracts.ledger.liens import update_lien_flag
+from protocol.contracts.member_claims import claim_key, repay_claim
+from protocol.contracts.members.records import get_by_account
+from protocol.contracts.savings import methods as savings
+from protocol.contracts.savings.back_value import back_value_deposit
+from protocol.contracts.shares import methods as shares
+from protocol.contracts.shares.reversals import reverse_purchase
+from protocol.contracts.shares.rules import SharesRules
+from protocol.contracts.treasury import cut_off
+from protocol.contracts.treasury.value_dates import MovedDate, find_earliest_day, note_moved
+from protocol.contracts.treasury.years import find_year_end
+from protocol.types import Address
+from protocol.vm.context import Context
+
+
+def pay_claim(ctx: Context, account: Address, asset: int, at_most: int, day: int) -> tuple[int, int]:
+    """Repay a claim in class 1630; returns the amount and its day. An ended year must have had the claim."""
+    view, first = ctx.view, len(ctx.view.journal)
+    amount = repay_claim(ctx, account, asset, at_most)
+    years = cut_off.list_years(ctx, asset, day) if amount else ()
+    if any(find_year_end(view, asset, Chart.OWED_BY_MEMBERS, year) < amount for year in years):
+        return amount, ctx.environment.day
+    cut_off.date_legs(ctx, first, day, PostingCode.CLAIM_REPAID)
+    return amount, day
+
+
+def restore_claim(ctx: Context, account: Address, asset: int, amount: int, day: int) -> None:
+    """Return the repayment of a claim to the current account."""
+    current = account_key(account, Chart.FREE_BALANCE, asset)
+    with cut_off.dated(ctx, day, PostingCode.CLAIM_RESTORED):
+        post(
+            ctx.view, ctx.environment, claim_key(account, asset), current, amount, PostingCode.CLAIM_RESTORED
+        )
+    update_lien_flag(ctx.view, current)
+
+
+def pay_savings(ctx: Context, account: Address, number: int, amount: int, day: int) -> int:
+    """Deposit an amount into a savings account."""
+    first = len(ctx.view.journal)
+    savings.deposit.call_as(ctx, account, number, amount)
+    given = back_value_deposit(ctx, number, amount, day)
+    cut_off.date_legs(ctx, first, given, PostingCode.SAVINGS_IN)
+    return given
+
+
+def pay_shares(ctx: Context, account: Address, asset: int, class_: int, amount: int, day: int) -> int:
+    """Pay an amount towards shares, which count from the member's admission at the earliest."""
+    given = ctx.environment.day
+    if cut_off.is_backdated(ctx, day) and SharesRules.of(ctx).value_dates:
+        member, record = get_by_account(ctx.view, account)
+        given, reason = find_earliest_day(ctx, day, record.joined_day)
+        note_moved(ctx, MovedDate(asset, amount, day, given, reason, member))
+    with cut_off.dated(
+        ctx, given, PostingCode.SHARES_INSTALMENT, PostingCode.SHARES_BOUGHT, share_class=class_
+    ):
+        shares.pay_instalment.call_as(ctx, account, class_, amount)
+    return given
+
+
+def take_shares(ctx: Context, account: Address, class_: int, amount: int, day: int) -> None:
+    """Return a payment for shares to the current account, as far as the member still has them."""
+    with cut_off.dated(ctx, day, PostingCode.SHARES_REVERSED, share_class=class_):
+        reverse_purchase(ctx, get_by_account(ctx.view, account)[0], class_, amount)

@@ -1,10 +1,11 @@
 """An officer's register of names: the KYC vault, and the encrypted copies that registrars have shared."""
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
+from functools import partial
 from itertools import islice
 from pathlib import Path
-from typing import Final
+from typing import Final, TypeVar
 
 from node.backoffice.directory.papers import make_entry
 from node.client.directory import call_if_there, is_served
@@ -26,6 +27,36 @@ OpenKeys = Callable[[], Iterator[SecretKey]]
 """Opens the keys of an account one at a time: the current key first, and then its earlier keys."""
 
 
+_Who = TypeVar("_Who")
+
+
+def identify_members(
+    members: Sequence[tuple[_Who, bytes]],
+    in_directory: Callable[[_Who], Entry | None],
+    in_register: Callable[[list[bytes]], list[Entry]],
+) -> list[Entry]:
+    """Return who each member is: by the member directory, or else by a register, or else `UNKNOWN`.
+
+    Args:
+        members: the account and the KYC commitment of each.
+    """
+    found = [in_directory(account) for account, _ in members]
+    others = iter(in_register([one[1] for one, entry in zip(members, found, strict=True) if entry is None]))
+    return [entry or next(others) for entry in found]
+
+
+def read_directory(reader: Reader, address: str) -> Entry | None:
+    """Return the entry of an account from the gateway's member directory, if that has it."""
+    record = call_if_there(reader, "directory_getRecord", account=address)
+    return None if record is None or record["details"] is None else make_entry(record["details"])
+
+
+def read_vault(vault: Vault, commitment: bytes) -> Entry | None:
+    """Return the entry behind a commitment, unless a vault lacks it or has erased it."""
+    record = vault.open(commitment) if vault.has(commitment) else None
+    return read_entry(record.content) if record and record.name == ENTRY_FILE else None
+
+
 class Register:
     """The KYC records that one account holds in a profile directory. A key is opened only when needed."""
 
@@ -45,19 +76,18 @@ class Register:
             for copy in self.directory.glob("*.copy"):
                 found |= self._open_copy(copy.read_bytes())[1]
             vault = self.open_vault()
-            for record in map(vault.open, filter(vault.has, commitments)):
-                if record.name == ENTRY_FILE:
-                    found[record.compute_commitment()] = read_entry(record.content)
+            found |= {one: entry for one in commitments if (entry := read_vault(vault, one))}
         return [found.get(commitment, UNKNOWN) for commitment in commitments]
 
     def identify(self, officer: Reader, address: str, commitment: bytes) -> Entry:
         """Return who an account is: by the gateway's member directory, or else by this register."""
-        record = (
-            call_if_there(officer, "directory_getRecord", account=address) if is_served(officer) else None
-        )
-        if record is not None and record["details"] is not None:
-            return make_entry(record["details"])
-        return self.find_entries([commitment])[0]
+        return self.identify_all(officer, [(address, commitment)])[0]
+
+    def identify_all(self, officer: Reader, members: Sequence[tuple[str, bytes]]) -> list[Entry]:
+        """Return the same for several accounts, each with its KYC commitment."""
+        if members and is_served(officer):
+            return identify_members(members, partial(read_directory, officer), self.find_entries)
+        return self.find_entries([commitment for _, commitment in members])
 
     def import_copy(self, copy: bytes) -> int:
         """Save a registrar's copy in place of that registrar's previous one; return its number of entries.

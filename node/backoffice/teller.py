@@ -7,7 +7,6 @@ from node.backoffice.enrolment import Holder, make_group_policy, submit_applicat
 from node.backoffice.register import Register
 from node.client.account import Account
 from node.client.activation import ActivationLetter, MakeCalls, open_letter
-from node.client.directory import is_served
 from node.client.json_values import from_hex
 from node.client.sender import Sender
 from node.client.transactions import read_clock
@@ -43,11 +42,8 @@ class Customer(NamedTuple):
 def list_activations(teller: Account, register: Register) -> list[dict[str, Any]]:
     """List the requests that wait for a teller, with `name` and `papers` where the register has them."""
     requests = teller.call("claim_list", officer=teller.address)["items"]
-    commitments = {request["address"]: from_hex(request["kycCommit"] or "0x") for request in requests}
-    if requests and is_served(teller):
-        entries = [register.identify(teller, one["address"], commitments[one["address"]]) for one in requests]
-    else:
-        entries = register.find_entries([commitments[one["address"]] for one in requests])
+    members = [(one["address"], from_hex(one["kycCommit"] or "0x")) for one in requests]
+    entries = register.identify_all(teller, members)
     return [request | entry._asdict() for request, entry in zip(requests, entries, strict=True)]
 
 

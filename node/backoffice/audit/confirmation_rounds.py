@@ -1,6 +1,7 @@
 """A round of balance confirmations for a sample: record the replies, and write the requests that are due."""
 
 from collections import Counter
+from functools import partial
 from pathlib import Path
 from typing import Final, NamedTuple, get_args
 
@@ -11,6 +12,7 @@ from node.backoffice.audit.confirmations import ConfirmationList, ConfirmationRe
 from node.backoffice.audit.reply_codes import ReplyCode
 from node.backoffice.audit.samples import WRITE_FILES, Sample
 from node.backoffice.audit.sampling import Population
+from node.backoffice.register import Register, identify_members, read_directory
 from node.client.json_values import from_hex
 from node.common.amounts import format_amount
 from node.common.errors import disk_errors
@@ -19,9 +21,6 @@ from node.common.files import write_whole
 from node.common.i18n.message import Message, _
 from node.common.i18n.vocabulary import choose_vocabulary
 from node.common.parsing import read_json_file
-from node.wallet.home import find_vault
-from node.wallet.member_register import Entry, open_copy
-from node.wallet.memo import derive_view_key
 from protocol.contracts.audit import methods
 from protocol.contracts.audit.records import NO_TEXT, Scope, Weight
 from protocol.contracts.treasury.records import TREASURER
@@ -148,17 +147,16 @@ def _write_requests(
 
 
 def _find_names(auditor: Auditor, members: list[int]) -> dict[int, str]:
-    """Find names in the copies of the register that registrars have sealed for the auditor."""
-    entries: dict[bytes, Entry] = {}
-    if auditor.find_engagement()["terms"]["scope"] & Scope.NAMES:
-        for copy in find_vault(auditor.wallet, auditor.address).glob("*.copy"):
-            entries |= open_copy(copy.read_bytes(), derive_view_key(auditor.secret))[1]
-    names = {}
-    for member in members if entries else ():
-        record = auditor.account.call("members_member", member=member)["value"]
-        if entry := record and entries.get(from_hex(record["kycCommit"])):
-            names[member] = entry.name
-    return names
+    """Find the names of some members, if the engagement covers names."""
+    if not auditor.find_engagement()["terms"]["scope"] & Scope.NAMES:
+        return {}
+    register = Register(auditor.wallet, auditor.address, lambda: iter([auditor.secret]))
+    records = {
+        one: row for one in members if (row := auditor.account.call("members_member", member=one)["value"])
+    }
+    accounts = [(row["account"], from_hex(row["kycCommit"])) for row in records.values()]
+    entries = identify_members(accounts, partial(read_directory, auditor.account), register.find_entries)
+    return {member: entry.name for member, entry in zip(records, entries, strict=True) if entry.name}
 
 
 def _save(book: ConfirmationList, listed: Path) -> None:

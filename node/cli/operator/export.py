@@ -1,6 +1,6 @@
 """`coopd export`: a report of a node's books in a form that other programs read; reads the database only."""
 
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from contextlib import closing
 from functools import partial
 from pathlib import Path
@@ -10,6 +10,7 @@ from cyclopts import Parameter
 
 from node.backoffice.accounting.formats import REPORTS, Writer, Written
 from node.backoffice.accounting.source import Options, open_source, refuse
+from node.backoffice.register import UNKNOWN, identify_members, read_vault
 from node.cli.export_options import choose_mark, list_cautions, parse_days, parse_format, save_export
 from node.cli.operator.directory_vault import read_directory_names
 from node.cli.operator.import_options import RegistrarOptions, open_registrar
@@ -21,8 +22,9 @@ from node.common.parsing import BadInput, fold_name
 from node.store.journal import find_first_whole_day
 from node.store.store import Store
 from node.wallet.kyc_vault import Vault
-from node.wallet.member_register import ENTRY_FILE, read_entry
+from node.wallet.member_register import Entry
 from protocol.contracts.members.records import Member
+from protocol.types import Address
 
 JOURNAL: Final = "journal"
 _NO_OPTIONS: Final = Options()
@@ -181,28 +183,27 @@ def _misused(why: Message, do: Message) -> BadInput:
 
 
 def _choose_names(place: TargetNode, registrar: RegistrarOptions) -> Callable[[Member], str]:
-    """Return what names a member: this node's directory, unless it is empty or a register is asked for."""
+    """Open this node's directory, and a registrar's vault if that is asked for or the directory is empty."""
     names = read_directory_names(place.configs[0]) if registrar == RegistrarOptions() else {}
-    if not names:
-        return open_names(open_registrar(place, registrar).vault)
-    return lambda member: names.get(member.account, "")
+    return open_names(None if names else open_registrar(place, registrar).vault, names)
 
 
-def open_names(vault: Vault) -> Callable[[Member], str]:
-    """Return what finds a name in a registrar's vault; one that is not there, or is erased, is empty.
+def open_names(vault: Vault | None, directory: Mapping[Address, str]) -> Callable[[Member], str]:
+    """Return what finds the name of a member; one that is not there, or is erased, is empty.
 
     Raises:
         OperationError: export.no_register; those of the vault.
     """
-    if not vault.commitments():
+    if vault is not None and not vault.commitments():
         raise refuse(
             "export.no_register",
             _("this key has no member register on this machine."),
             _("omit --names, or specify the registrar's wallet and key: --wallet DIR --as NAME"),
         )
 
-    def find_name(member: Member) -> str:
-        record = vault.open(member.kyc_commit) if vault.has(member.kyc_commit) else None
-        return read_entry(record.content).name if record and record.name == ENTRY_FILE else ""
+    entries = {account: Entry(name, "") for account, name in directory.items()}
 
-    return find_name
+    def in_register(commitments: list[bytes]) -> list[Entry]:
+        return [(vault and read_vault(vault, one)) or UNKNOWN for one in commitments]
+
+    return lambda one: identify_members([(one.account, one.kyc_commit)], entries.get, in_register)[0].name

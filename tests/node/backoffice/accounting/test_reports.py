@@ -222,8 +222,8 @@ def test_what_a_report_does_not_have_is_refused(chain, form, report, options, sa
 def test_names_come_from_a_register_on_this_machine(tmp_path):
     vault = Vault(tmp_path, key_of("registrar"))
     with pytest.raises(OperationError) as raised:
-        open_names(vault)
+        open_names(vault, {})
     assert raised.value.slug == "export.no_register"
     commitment = vault.keep(Entry("王小明", "passport 7").make_record(1))
     members = [SimpleNamespace(kyc_commit=one) for one in (commitment, bytes(32))]
-    assert list(map(open_names(vault), members)) == ["王小明", ""]
+    assert list(map(open_names(vault, {}), members)) == ["王小明", ""]

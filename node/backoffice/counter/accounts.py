@@ -4,13 +4,12 @@ from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from typing import Final
 
+from node.backoffice.loan_standing import open_loan
 from protocol.contracts.ledger.accounts import account_key, get_account
 from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.ledger.liens import compute_spendable, count_held_of_proceeds
 from protocol.contracts.lending import records as lending
-from protocol.contracts.lending.posting import open_book
 from protocol.contracts.lending.product_records import get_product
-from protocol.contracts.lending.rules import LendingRules
 from protocol.contracts.savings import records as savings
 from protocol.contracts.savings.exits import count_waiting
 from protocol.contracts.savings.rates import find_fixed, get_rates
@@ -174,8 +173,7 @@ def read_loan(view: View, number: int, today: int) -> MemberLoan:
         return MemberLoan(*terms, principal_out=claim.left, payoff=claim.left)
     if loan.status != lending.LoanStatus.ACTIVE:
         return MemberLoan(*terms)
-    state = lending.get_state(view, number)
-    book = open_book(view, number, loan, product, state, max(today, state.as_of), LendingRules.after(view))
+    book = open_loan(view, number, today)
     return MemberLoan(
         *terms, book.state.principal_out, book.count_due(), book.count_payoff(), book.days_late()
     )

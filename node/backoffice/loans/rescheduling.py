@@ -1,5 +1,8 @@
 """The preview of a new schedule for a running loan."""
 
+from collections.abc import Iterator
+from contextlib import contextmanager
+
 from node.backoffice.reminders.reminder import StateAtTime
 from protocol.contracts.lending.records import ID, INSTALMENTS, Instalment, get_loan
 from protocol.contracts.lending.rescheduling import ask_plan, reschedule
@@ -15,6 +18,14 @@ def preview_schedule(at: StateAtTime, number: int, rows: int) -> list[Instalment
     Raises:
         CallFailed: NO_LOAN, STATUS, TERMS, TOO_MUCH.
     """
+    with requesting_plan(at, number, rows) as by_vote:
+        reschedule(by_vote, number)
+        return [row for _, row in INSTALMENTS.scan(at.view, number)]
+
+
+@contextmanager
+def requesting_plan(at: StateAtTime, number: int, rows: int) -> Iterator[Context]:
+    """Have the borrower ask for a new schedule, yield the context of a vote, and take all changes back."""
     view, lending = at.view, at.registry.by_id[ID]
     borrower = get_member(view, get_loan(view, number).member).account
     environment = Environment(
@@ -23,7 +34,6 @@ def preview_schedule(at: StateAtTime, number: int, rows: int) -> list[Instalment
     mark = view.mark()
     try:
         ask_plan(Context(view, at.registry, environment, lending, borrower), borrower, number, rows)
-        reschedule(Context(view, at.registry, environment, lending, None), number)
-        return [row for _, row in INSTALMENTS.scan(view, number)]
+        yield Context(view, at.registry, environment, lending, None)
     finally:
         view.rewind(mark)

@@ -3,6 +3,7 @@
 from collections.abc import Iterable, Iterator
 from typing import Final, NamedTuple
 
+from node.backoffice.loan_standing import open_loan
 from node.backoffice.reminders.bank import find_account_to_tell, list_bank_notices
 from node.backoffice.reminders.cash import list_undone
 from node.backoffice.reminders.counter import list_counter_notices
@@ -22,9 +23,6 @@ from protocol.contracts.controls.counter_records import RECENT_CALLS, STOPPED_LE
 from protocol.contracts.directory.records import ENTRIES, EntryKind
 from protocol.contracts.job_recovery import list_quarantined
 from protocol.contracts.lending import records as lending
-from protocol.contracts.lending.posting import open_book
-from protocol.contracts.lending.product_records import get_product
-from protocol.contracts.lending.rules import LendingRules
 from protocol.contracts.members.records import MEMBERS, MemberStatus, get_member
 from protocol.contracts.policies import compute_address
 from protocol.contracts.restrictions import STOPS
@@ -183,9 +181,8 @@ def _list_instalments(at: StateAtTime, owner: Owner) -> Iterator[Reminder]:
         loan = lending.get_loan(view, number)
         if loan.status != lending.LoanStatus.ACTIVE:
             continue
-        product, state = get_product(view, loan.product), lending.get_state(view, number)
-        notices, day = state.notices, max(at.today, state.as_of)
-        book = open_book(view, number, loan, product, state, day, LendingRules.after(view))
+        book = open_loan(view, number, at.today)
+        product, notices = book.product, book.state.notices
         rows = map(book.row, range(book.state.unpaid_n, loan.rows))
         unpaid = [row for row in rows if row.owed]
         due = book.count_due()

@@ -13,6 +13,7 @@ from typing import Annotated, Any, Final
 
 import msgspec
 
+from node.backoffice.loan_standing import open_if_disbursed
 from node.client.json_values import choice_json, parse_network_address, to_hex
 from node.gateway.dispatch import Method
 from node.gateway.method_access import Access, PublicCase
@@ -377,11 +378,7 @@ def show_loan(call: Call, view: View, number: int, today: int) -> LoanForm:
     """Return a loan as it stands on a day."""
     loan = get_loan(view, number)
     product = get_product(view, loan.product)
-    book = None
-    if STATES.get(view, STATES.key(number)) is not None:
-        book = open_book(
-            view, number, loan, product, get_state(view, number), today, LendingRules.after(view)
-        )
+    book = open_if_disbursed(view, number, today)
     claim = CLAIMS.get(view, CLAIMS.key(number))
     cover, guarantors = find_security(view, number, today)
     return LoanForm.of(

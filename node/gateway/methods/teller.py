@@ -7,6 +7,7 @@ from typing import Annotated, Any, Final, Literal
 import msgspec
 
 from node.backoffice.controls.queue import is_overseer
+from node.backoffice.loan_standing import open_loan
 from node.client.json_values import parse_network_address
 from node.common.i18n.message import _
 from node.common.rpc_errors import RpcFailure
@@ -23,7 +24,6 @@ from protocol.contracts.assets.receipts import ReceiptId, ReceiptState
 from protocol.contracts.assets.rules import AssetsRules
 from protocol.contracts.controls.officers import Officers
 from protocol.contracts.lending import records as loans
-from protocol.contracts.lending.posting import open_book
 from protocol.contracts.lending.product_records import get_product
 from protocol.contracts.lending.rules import LendingRules
 from protocol.contracts.member_claims import count_claim
@@ -184,9 +184,7 @@ def _list_targets(view: View, member: int, asset: int, today: int) -> Iterator[D
             loan = loans.get_loan(view, number)
             product, due = get_product(view, loan.product), None
             if loan.status == loans.LoanStatus.ACTIVE:
-                state, rules = loans.get_state(view, number), LendingRules.after(view)
-                book = open_book(view, number, loan, product, state, max(today, state.as_of), rules)
-                due = str(book.count_due())
+                due = str(open_loan(view, number, today).count_due())
             yield DepositTarget("loan", number, product.name, due)
     for __, number in savings.ACCOUNTS.scan_index(view, savings.BY_MEMBER, member):
         if takes_cash(Target.SAVINGS, number):

@@ -16,13 +16,12 @@ from node.backoffice.importer.source_data import (
     OldStanding,
     SourceData,
 )
+from node.backoffice.loan_standing import open_loan
 from protocol.contracts.ledger import books
 from protocol.contracts.ledger.accounts import account_key, get_account
 from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.lending import records as lending
-from protocol.contracts.lending.posting import open_book
 from protocol.contracts.lending.product_records import get_product
-from protocol.contracts.lending.rules import LendingRules
 from protocol.contracts.members.records import MEMBERS, OPEN_STATUSES, MemberStatus
 from protocol.contracts.savings import records as savings
 from protocol.contracts.savings.interest import compute_more, find_posting
@@ -188,14 +187,14 @@ def find_crediting(view: View, asset: int) -> Crediting | None:
 
 
 def _collect_loans(view: View, asset: int, day: date) -> dict[int, LoanBalances[int]]:
-    found, rules = {}, LendingRules.after(view)
+    found = {}
     today = days_from_date(day.year, day.month, day.day)
     for key, loan in lending.LOANS.scan(view):
         number, product = int(lending.LOANS.parts(key)[0]), get_product(view, loan.product)
         if product.asset != asset:
             continue
         if loan.status == lending.LoanStatus.ACTIVE:
-            book = open_book(view, number, loan, product, lending.get_state(view, number), today, rules)
+            book = open_loan(view, number, today)
             state = book.state
             amounts = _list_owed(
                 state.principal_out, book.count_interest(), book.count_penalty(), state.advance

@@ -7,8 +7,9 @@ from typing import Annotated, Any
 import msgspec
 
 from node.backoffice.controls.queue import list_requests
+from node.backoffice.loan_standing import open_if_disbursed
+from node.backoffice.loans.actions import list_actions
 from node.backoffice.loans.rescheduling import preview_schedule
-from node.backoffice.reminders.officers import may_decide
 from node.backoffice.reminders.reminder import StateAtTime
 from node.client.instructions import list_calls, name_call
 from node.client.json_values import choice_json
@@ -23,25 +24,21 @@ from node.gateway.permissions import engagements
 from node.gateway.permissions.offices import LENDING
 from node.gateway.schemas import Form
 from node.gateway.service import Call
-from protocol.contracts import auth
 from protocol.contracts.lending import records as loans
-from protocol.contracts.lending.book import ENFORCE_DAYS_MIN, Book
+from protocol.contracts.lending.book import Book
 from protocol.contracts.lending.decisions import is_for_members
 from protocol.contracts.lending.overrides import get_overridden
 from protocol.contracts.lending.pay_days import apply_loan_pay_day
-from protocol.contracts.lending.posting import open_book
-from protocol.contracts.lending.product_records import get_product, get_terms
+from protocol.contracts.lending.product_records import get_terms
 from protocol.contracts.lending.records import EntryKind, Loan, LoanStatus, get_loan
 from protocol.contracts.lending.rules import LendingRules
 from protocol.contracts.lending.terms import make_rows
 from protocol.contracts.members.records import MemberStatus, get_member
-from protocol.contracts.restrictions import CONTROLS_ID
 from protocol.contracts.security import records as security
 from protocol.contracts.security.collateral import find_value
 from protocol.contracts.security.requests import list_requests as list_asked
 from protocol.errors import CallFailed, Rejected
 from protocol.finance.schedule import ROWS_MAX, PeriodUnit
-from protocol.types import Address
 from protocol.vm.view import View
 
 
@@ -177,7 +174,7 @@ async def get_file(call: Call, params: LoanFileParams) -> LoanFile:
         await call.work.turn()
     with _open(call) as at:
         view, loan = at.view, get_loan(at.view, number)
-        book, plan = _open_book(at, number, loan), loans.PLANS.get(view, loans.PLANS.key(number))
+        book, plan = open_if_disbursed(view, number, at.today), loans.PLANS.get(view, loans.PLANS.key(number))
         approvers = [loans.APPROVALS.parts(key)[1] for key, _ in loans.APPROVALS.scan(view, number)]
         proof = call.caller.proof
         return LoanFile(
@@ -196,7 +193,7 @@ async def get_file(call: Call, params: LoanFileParams) -> LoanFile:
             reschedules=loan.reschedules,
             requests=list(_list_requests(at, number)),
             notes=list_loan_notes(call, view, number),
-            actions=[] if proof is None else list(_list_actions(at, loan, book, approvers, proof.address)),
+            actions=[] if proof is None else list_actions(at, number, proof.address),
         )
 
 
@@ -204,14 +201,6 @@ async def get_preview(call: Call, params: SchedulePreviewParams) -> SchedulePrev
     """Show the schedule that a running loan would get."""
     with _open(call) as at:
         return SchedulePreview(show_rows(preview_schedule(at, params.loan, params.rows), at.today))
-
-
-def _open_book(at: StateAtTime, number: int, loan: Loan) -> Book | None:
-    view = at.view
-    if (stored := loans.STATES.get(view, loans.STATES.key(number))) is None:
-        return None
-    product, rules = get_product(view, loan.product), LendingRules.after(view)
-    return open_book(view, number, loan, product, stored.state, at.today, rules)
 
 
 def _appraise(call: Call, at: StateAtTime, number: int, loan: Loan) -> AppraisalForm | None:
@@ -295,28 +284,6 @@ def _list_requests(at: StateAtTime, number: int) -> Iterator[LoanRequest]:
                 event = found.arguments.get("event")
                 action = "reschedule" if found.method.name == "grant_plan" else found.method.name
                 yield LoanRequest(item.number, action, event if isinstance(event, int) else None)
-
-
-def _list_actions(
-    at: StateAtTime, loan: Loan, book: Book | None, approvers: list[Address], officer: Address
-) -> Iterator[str]:
-    view = at.view
-    if officer == get_member(view, loan.member).account:
-        return
-    is_on_committee = auth.has_role(view, officer, get_product(view, loan.product).committee)
-    if loan.status == LoanStatus.APPLIED and is_on_committee and may_decide(view, officer, loan):
-        yield from ("reject",) if officer in approvers else ("reject", "approve")
-    if auth.has_role(view, officer, loans.LOAN_OFFICER) and loan.status in (
-        LoanStatus.ACTIVE,
-        LoanStatus.CLOSED,
-    ):
-        yield from ("reverse", "waive") if loan.status == LoanStatus.ACTIVE else ("reverse",)
-    if book is not None and loan.status == LoanStatus.ACTIVE and is_on_committee:
-        if loan.reschedules < loans.RESCHEDULES_MAX:
-            yield "reschedule"
-        can_resolve = CONTROLS_ID in at.registry.by_id and LendingRules.of(at.registry).early_write_off
-        if can_resolve and book.days_late() >= ENFORCE_DAYS_MIN:
-            yield "write_off"
 
 
 METHODS: tuple[Method[Any], ...] = (

@@ -11,7 +11,7 @@ move more than the amount. Nothing is stored here: the caller keeps the moves if
 *Source*: docs/internals/ledger.md#teller.
 """
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from functools import partial
 from typing import Annotated, Final, TypeAlias
 
@@ -21,9 +21,15 @@ from protocol.contracts.ledger.accounts import account_key
 from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.lending import outside_payments
 from protocol.contracts.lending import records as loans
-from protocol.contracts.lending.outside_payments import STEP_GAS_MAX, list_running_loans
+from protocol.contracts.lending.clearing import note_deposit
+from protocol.contracts.lending.outside_payments import (
+    STEP_GAS_MAX,
+    list_closed_since,
+    list_payable,
+)
 from protocol.contracts.lending.product_records import get_product
-from protocol.contracts.member_claims import count_claim, take_back
+from protocol.contracts.lending.rules import LendingRules
+from protocol.contracts.member_claims import count_claim, count_collectable, take_back
 from protocol.contracts.members.records import get_by_account
 from protocol.contracts.savings import records as savings_records
 from protocol.contracts.savings.reversals import reverse_deposit
@@ -124,17 +130,27 @@ def allocate(
         loan_day: from which loan payments count instead; 0: the value day.
     """
     allocation = _Allocation(ctx, account, asset, amount, value_day, loan_day or value_day)
+    is_late = value_day < ctx.environment.day and LendingRules.of(ctx).value_dates
+    other_money = max(count_collectable(ctx.view, account, asset) - amount, 0) if is_late else 0
+    note_deposit(ctx, account, asset, amount, value_day)
     allocation.note_dated(Target.CLAIM, 0, *dated_moves.pay_claim(ctx, account, asset, amount, value_day))
     unnamed = allocation.left
     for part in parts:
         share = min(part.amount, unnamed)
         unnamed -= share
-        if share and is_target(ctx.view, allocation.member, asset, part):
+        if share and allocation.accepts(part):
             allocation.serve(part, share)
     allocation.pay_due(unnamed)
     allocation.note(Target.CHARGES, 0, *pay_charges(ctx, account, asset, allocation.left, value_day))
     allocation.note(Target.CURRENT_ACCOUNT, 0, allocation.left)
+    note_deposit(ctx, account, asset, -_sum_repaid(allocation.moves), value_day)
+    if is_late:
+        outside_payments.catch_up(ctx, allocation.member, asset, other_money, value_day)
     return tuple(allocation.moves)
+
+
+def _sum_repaid(moves: Iterable[Move]) -> int:
+    return sum([move.amount for move in moves if move.target == Target.LOAN])
 
 
 class _Allocation:
@@ -160,6 +176,13 @@ class _Allocation:
         is_moved = day != self.value_day and cut_off.is_backdated(self.ctx, self.value_day)
         self.note(target, number, amount, day if is_moved else 0)
 
+    def accepts(self, part: Part) -> bool:
+        """Return whether a part names a target, or a loan that was one on the value date."""
+        return is_target(self.ctx.view, self.member, self.asset, part) or (
+            part.target == Target.LOAN
+            and part.number in list_closed_since(self.ctx, self.member, self.asset, self.loan_day)
+        )
+
     def serve(self, part: Part, amount: int) -> None:
         """Offer an amount to the target of a part."""
         if part.target == Target.LOAN:
@@ -179,7 +202,7 @@ class _Allocation:
     def pay_due(self, amount: int) -> None:
         """Pay what is due, beginning with the loan whose oldest unpaid instalment is the oldest."""
         kept = self.left - amount
-        for number in list_running_loans(self.ctx.view, self.member, self.asset) if amount else ():
+        for number in list_payable(self.ctx, self.member, self.asset, self.loan_day) if amount else ():
             if self.left > kept:
                 self._pay_loan(number, self.left - kept, is_only_due=True)
 
@@ -217,6 +240,8 @@ def reverse_allocation(
     """
     asset = int.from_bytes(source[22:26], "big")
     owed = undo_moves(ctx, account, asset, moves, value_day)
+    outside_payments.follow_money(ctx, account, asset, amount, value_day)
+    note_deposit(ctx, account, asset, _sum_repaid(moves) - amount, value_day)
     return owed + take_back(ctx, account, source, amount, code, ref)
 
 
@@ -230,7 +255,7 @@ def undo_moves(ctx: Context, account: Address, asset: int, moves: tuple[Move, ..
     before = count_claim(ctx.view, account, asset) if has_inverses else 0
     for move in reversed(moves):
         if move.target == Target.LOAN:
-            outside_payments.undo(ctx, move.number, move.event)
+            outside_payments.undo(ctx, move.number, move.event, move.amount, value_day)
         elif move.target == Target.SAVINGS or _comes_back(ctx, move):
             _succeeds(ctx, partial(_undo, ctx, account, asset, move, value_day))
     return max(count_claim(ctx.view, account, asset) - before, 0) if has_inverses else 0
@@ -239,7 +264,9 @@ def undo_moves(ctx: Context, account: Address, asset: int, moves: tuple[Move, ..
 def _comes_back(ctx: Context, move: Move) -> bool:
     """Return whether a move is taken back from somewhere other than savings or the current account."""
     match move.target:
-        case Target.LOAN | Target.CHARGES:
+        case Target.LOAN:
+            return bool(move.event) or LendingRules.of(ctx).value_dates
+        case Target.CHARGES:
             return bool(move.event)
         case Target.SHARES:
             return SharesRules.of(ctx).reversals

@@ -83,6 +83,8 @@ CODES: Final = {
     PostingCode.LOAN_FEE: _("loan {loan}: fee", "posting"),
     PostingCode.LOAN_SET_OFF: _("savings set off against a loan", "posting"),
     PostingCode.LOAN_RECOVERED: _("loan {loan} paid back after charge-off", "posting"),
+    PostingCode.LOAN_SET_OFF_RETURNED: _("loan {loan}: set-off returned", "posting"),
+    PostingCode.LOAN_CLAIM_RAISED: _("loan {loan}: payment reversed after write-off", "posting"),
     PostingCode.LOAN_PROCEEDS_REST: _("loan {loan}: rest of the proceeds", "posting"),
     PostingCode.GUARANTEE_GIVEN: _("guarantee given", "posting"),
     PostingCode.GUARANTEE_ENDED: _("guarantee ended", "posting"),

@@ -21,6 +21,7 @@ from protocol.contracts.bank.records import ITEMS, MOVES, Allocation, Item, Targ
 from protocol.contracts.bank_links import waiting_key
 from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.lending.records import LOANS
+from protocol.contracts.lending.rules import LendingRules
 from protocol.contracts.members.records import find_member
 from protocol.contracts.savings.records import ACCOUNTS as SAVINGS_ACCOUNTS
 from protocol.contracts.shares.records import CLASSES
@@ -146,7 +147,7 @@ def _post_to_member(ctx: Context, movement: Movement, target: Target) -> Placed:
 def _undo_member(ctx: Context, movement: Movement, item: Item) -> None:
     key = MOVES.key(movement.item)
     stored = MOVES.get(ctx.view, key)
-    kept, undone = _split_moves(() if stored is None else stored.moves, -movement.amount)
+    kept, undone = _split_moves(ctx, () if stored is None else stored.moves, -movement.amount)
     debit_member(ctx, movement, item, undone)
     if kept:
         MOVES.put(ctx.view, key, Allocation(kept))
@@ -154,10 +155,12 @@ def _undo_member(ctx: Context, movement: Movement, item: Item) -> None:
         MOVES.delete(ctx.view, key)
 
 
-def _split_moves(moves: tuple[Move, ...], amount: int) -> tuple[tuple[Move, ...], tuple[Move, ...]]:
+def _split_moves(
+    ctx: Context, moves: tuple[Move, ...], amount: int
+) -> tuple[tuple[Move, ...], tuple[Move, ...]]:
     """Return the moves that stay and those that are undone to take an amount back, the last ones first.
 
-    A loan payment can only be reversed as a whole, so what is not needed of it stays in the current account.
+    Before `lending` 4, a loan payment is reversed as a whole, and the rest stays in the current account.
     """
     kept, undone = list(moves), list[Move]()
     while amount and kept:
@@ -167,7 +170,9 @@ def _split_moves(moves: tuple[Move, ...], amount: int) -> tuple[tuple[Move, ...]
         undone.insert(0, replace(move, amount=taken))
         if rest := move.amount - taken:
             stays = Move(allocation.Target.CURRENT_ACCOUNT, 0, rest)
-            is_whole = move.target == allocation.Target.LOAN and move.event
+            is_whole = (
+                move.target == allocation.Target.LOAN and move.event and not LendingRules.of(ctx).value_dates
+            )
             kept.append(stays if is_whole else replace(move, amount=rest))
     return tuple(kept), tuple(undone)
 

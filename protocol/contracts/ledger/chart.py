@@ -145,6 +145,8 @@ class PostingCode(Choice):
     LOAN_SET_OFF: Final = 3130
     LOAN_RECOVERED: Final = 3132
     LOAN_PROCEEDS_REST: Final = 3134
+    LOAN_SET_OFF_RETURNED: Final = 3180
+    LOAN_CLAIM_RAISED: Final = 3182
 
     GUARANTEE_GIVEN: Final = 3310
     GUARANTEE_ENDED: Final = 3312

@@ -7,8 +7,11 @@ from protocol.contracts import deferrals
 from protocol.contracts.ledger.liens import CREDITED, LIENS, LienError
 from protocol.contracts.lending import (
     applications,
+    checkpoints,
+    clearing,
     collection,
     courses,
+    cover,
     daily_job,
     debts,
     decisions,
@@ -18,15 +21,19 @@ from protocol.contracts.lending import (
     outages,
     overrides,
     own_savings,
+    payments,
     products,
     queries,
+    recoveries,
     repayments,
     rescheduling,
     take_over,
     write_off,
+    year_end,
 )
 from protocol.contracts.lending.early_payments import INTENTS
 from protocol.contracts.lending.errors import (
+    ClearingError,
     DecisionError,
     LendingError,
     OutageError,
@@ -239,8 +246,22 @@ VERSION_3: Final = dataclasses.replace(
 VERSION_4: Final = dataclasses.replace(
     VERSION_3,
     version=4,
+    errors=(
+        *VERSION_3.errors,
+        *ClearingError.types(),
+    ),
     tables=(
         *VERSION_3.tables,
+        payments.PAYMENTS,
+        clearing.UNCLEARED_PAYMENTS,
+        clearing.UNCLEARED_DEPOSITS,
+        checkpoints.CHECKPOINTS,
+        checkpoints.CHECKPOINT_ROWS,
+        year_end.YEAR_TOTALS,
+        cover.ENDED_LOANS,
+        cover.KEPT_GUARANTEES,
+        cover.MISSING_COVER,
+        recoveries.OWN_RECOVERIES,
         deductions.DEDUCTIONS,
     ),
 )

@@ -137,6 +137,17 @@ class TopUpError(ContractError):
     # fmt: on
 
 
+class ClearingError(ContractError):
+    """Why a loan's security cannot be freed yet (version 4)."""
+
+    # fmt: off
+    NOT_CLEARED = (3180, Retry.LATER,
+        ("A recent loan payment has not cleared yet.", "loan {actual} must wait {limit} more days.",
+         "Try again seven days after the money reached the co-op."),
+        ("最近的一笔还款还在清算期内。", "贷款 {actual} 还须等待 {limit} 天。", "请在款项到账七天后再试。"))
+    # fmt: on
+
+
 class OutageError(ContractError):
     """Why the penalties of an outage cannot be waived (version 3)."""
 

@@ -10,18 +10,48 @@ from collections.abc import Callable
 from functools import partial
 from typing import Final, TypeVar
 
-from protocol.contracts.lending import collection, repayments
+from protocol.contracts.ledger.accounts import account_key, get_account
+from protocol.contracts.ledger.chart import Chart, PostingCode
+from protocol.contracts.lending import collection, recoveries, repayments
 from protocol.contracts.lending import records as loans
+from protocol.contracts.lending.book import Book
+from protocol.contracts.lending.cover import ENDED_LOANS
+from protocol.contracts.lending.debts import is_lien_granted
+from protocol.contracts.lending.events import SetOff
+from protocol.contracts.lending.history import pay_as_of
+from protocol.contracts.lending.payments import (
+    Source,
+    count_due_soon,
+    count_late_tomorrow,
+    get_entry,
+    get_payment,
+)
 from protocol.contracts.lending.posting import load_book
 from protocol.contracts.lending.product_records import get_product
-from protocol.contracts.members.records import get_member
+from protocol.contracts.lending.recoveries import OWN_RECOVERIES
+from protocol.contracts.lending.replay import find_first_day, recall
+from protocol.contracts.lending.reversals import take_out
+from protocol.contracts.lending.rules import LendingRules
+from protocol.contracts.member_claims import count_collectable
+from protocol.contracts.members.records import find_by_account, get_member
 from protocol.contracts.shares.queue import STAYING
+from protocol.contracts.treasury import cut_off
+from protocol.contracts.treasury.value_dates import VALUE_DAYS_MAX, MovedDate, Reason, note_moved
 from protocol.types import Address
 from protocol.vm.context import Context
 from protocol.vm.view import View
 
 STEP_GAS_MAX: Final = 400_000
 """A step that needs more gas counts as refused."""
+
+CATCH_UP_GAS: Final = 200_000
+"""No further missed set-off is begun once those of one deposit have used this much."""
+_FROM_CURRENT_ACCOUNT: Final = (
+    Source.TRANSFER,
+    Source.STANDING_ORDER,
+    Source.SET_OFF,
+    Source.CURRENT_ACCOUNT,
+)
 
 T = TypeVar("T")
 
@@ -44,19 +74,47 @@ def list_running_loans(view: View, member: int, asset: int) -> list[int]:
     return [number for _, number in sorted(found)]
 
 
+def list_closed_since(ctx: Context, member: int, asset: int, day: int) -> list[int]:
+    """List a member's loans in a currency that were still running after a day, and have been repaid since."""
+    view, found = ctx.view, []
+    if day < ctx.environment.day and LendingRules.of(ctx).value_dates:
+        for number in _list_ended(view, member, day + 1):
+            loan = loans.get_loan(view, number)
+            is_closed = loan.status == loans.LoanStatus.CLOSED and loan.start <= day
+            if is_closed and get_product(view, loan.product).asset == asset:
+                found.append(number)
+    return found
+
+
+def _list_ended(view: View, member: int, since: int) -> list[int]:
+    return [ENDED_LOANS.parts(key)[1] for key, ended in ENDED_LOANS.scan(view, member) if ended.day >= since]
+
+
+def list_payable(ctx: Context, member: int, asset: int, value_day: int) -> list[int]:
+    """List the loans that money with a value date can pay."""
+    running = list_running_loans(ctx.view, member, asset)
+    return (
+        list_closed_since(ctx, member, asset, value_day)[: max(loans.LOANS_OPEN_MAX - len(running), 0)]
+        + running
+    )
+
+
 def count_loan_room(ctx: Context, number: int, asked: int, value_day: int) -> int:
     """Return what to offer a loan: what is asked, up to its payoff, or what was due on a day if more."""
-    inside, loan = ctx.enter(loans.ID), loans.get_loan(ctx.view, number)
-    books, day = [load_book(inside, number, loan)[0]], _find_value_day(ctx, number, value_day)
-    if day < ctx.environment.day and books[0].count_due() > asked:
+    inside, loan, today = ctx.enter(loans.ID), loans.get_loan(ctx.view, number), ctx.environment.day
+    books = [load_book(inside, number, loan)[0]]
+    if LendingRules.of(ctx).value_dates:
+        day = _find_first_day(ctx, number, value_day)
+        books = [
+            _attempt(ctx, partial(recall, ctx.view, LendingRules.of(ctx), number, day, today)) or books[0]
+        ]
+    elif (day := _find_value_day(ctx, number, value_day)) < today and books[0].count_due() > asked:
         _attempt(ctx, lambda: books.append(repayments.recall(inside, number, loan, day)))
     due, payoff = min([book.count_due() for book in books]), min([book.count_payoff() for book in books])
     return max(min(asked, payoff), due)
 
 
-def _find_value_day(ctx: Context, number: int, day: int) -> int:
-    """Return the nearest day to which a payment on a loan can be backdated."""
-    return max(day, ctx.environment.day - loans.BACKDATE_DAYS_MAX, loans.get_origin(ctx.view, number).as_of)
+# --- paying
 
 
 def pay(
@@ -64,14 +122,177 @@ def pay(
 ) -> tuple[int, int]:
     """Pay on a loan from its borrower's account; returns the amount and its event, or 0 for a recovery."""
     today = ctx.environment.day
+    if LendingRules.of(ctx).value_dates:
+        return _pay_dated(ctx, account, number, at_most, min(value_day, today), is_only_due)
     if loans.get_loan(ctx.view, number).status == loans.LoanStatus.CHARGED_OFF:
-        amount = _attempt(ctx, partial(collection.recover.call_as, ctx, account, number, at_most)) or 0
-        assert type(amount) is int, "it returns what it took"
-        return amount, 0
+        return _recover(ctx, account, number, at_most), 0
     day = _find_value_day(ctx, number, value_day)
     step = partial(_repay_and_backdate, ctx, account, number, at_most, is_only_due)
     paid = _attempt(ctx, partial(step, day)) if day < today else None
     return paid or _attempt(ctx, partial(step, today)) or (0, 0)
+
+
+def _recover(ctx: Context, account: Address, number: int, at_most: int) -> int:
+    amount = _attempt(ctx, partial(collection.recover.call_as, ctx, account, number, at_most)) or 0
+    assert type(amount) is int, "it returns what it took"
+    return amount
+
+
+def _pay_dated(
+    ctx: Context, account: Address, number: int, at_most: int, value_day: int, is_only_due: bool
+) -> tuple[int, int]:
+    """Pay from the earliest day that the loan's history allows, and report it if that is a later one."""
+    view, today, loan = ctx.view, ctx.environment.day, loans.get_loan(ctx.view, number)
+    written = loans.get_state(view, number).as_of
+    if loan.status == loans.LoanStatus.CHARGED_OFF:
+        day, before = max(value_day, today - VALUE_DAYS_MAX, written), recoveries.get_claim(view, number)
+        with cut_off.stamped(ctx, day, PostingCode.LOAN_RECOVERED):
+            amount = _recover(ctx, account, number, at_most)
+        recovered = recoveries.get_claim(view, number).recovered - before.recovered
+        recoveries.add_own(view, number, today, -recovered)
+        recoveries.note_cut_off(ctx, number, loan, Chart.RECOVERIES, recovered, day)
+        _note_moved(ctx, number, loan, amount, value_day, day)
+        return amount, 0
+    count: Callable[[Book], int] = count_due_soon if is_only_due else Book.count_payoff
+    source, first = (
+        Source.OUTSIDE_FOR_DUE if is_only_due else Source.OUTSIDE,
+        _find_first_day(ctx, number, value_day),
+    )
+    for day in dict.fromkeys((first, max(first, written), today)):
+        paid = _attempt(ctx, partial(pay_as_of, ctx, number, at_most, day, count, source))
+        if paid is not None:
+            # If nothing is owed on the later day, the money may still have been owed on its own.
+            was_owed = not is_only_due or (
+                day > value_day and _was_overdue(view, number, loan, value_day, day)
+            )
+            _note_moved(ctx, number, loan, paid[0] or at_most * was_owed, value_day, day)
+            return paid
+    return 0, 0
+
+
+def _was_overdue(view: View, number: int, loan: loans.Loan, value_day: int, day: int) -> bool:
+    """Return whether an instalment was due by a day and unpaid on the value date, in any of the schedules."""
+    rows = [*loans.ARCHIVE.scan(view, number, loan.reschedules), *loans.INSTALMENTS.scan(view, number)]
+    return any(row.due_day <= day and (row.owed or row.paid_day > value_day) for _, row in rows)
+
+
+def _find_first_day(ctx: Context, number: int, value_day: int) -> int:
+    today = ctx.environment.day
+    return (
+        today
+        if value_day >= today
+        else find_first_day(ctx.view, number, max(value_day, today - VALUE_DAYS_MAX))
+    )
+
+
+def _note_moved(ctx: Context, number: int, loan: loans.Loan, amount: int, value_day: int, day: int) -> None:
+    if day > value_day:
+        reasons = {ctx.environment.day - VALUE_DAYS_MAX: Reason.TOO_OLD, loan.start: Reason.BEFORE_OPENING}
+        asset, reason = get_product(ctx.view, loan.product).asset, reasons.get(day, Reason.LOAN_HISTORY)
+        note_moved(ctx, MovedDate(asset, amount, value_day, day, reason, loan.member, number))
+
+
+def catch_up(ctx: Context, member: int, asset: int, kept: int, value_day: int) -> None:
+    """Make the set-offs that the nights since a value date would have made with money that is posted today.
+
+    Args:
+        kept: the part of the current account that is other money.
+    """
+    view, begun, account = ctx.view, ctx.view.gas_used, get_member(ctx.view, member).account
+    if count_collectable(view, account, asset) <= kept:
+        return
+    numbers = [
+        number for number in list_payable(ctx, member, asset, value_day) if is_lien_granted(view, number)
+    ]
+    for day, number in sorted([(day, n) for n in numbers for day in _list_missed_days(ctx, n, value_day)]):
+        left = count_collectable(view, account, asset) - kept
+        if left <= 0:
+            return
+        if view.gas_used - begun > CATCH_UP_GAS:
+            _note_moved(ctx, number, loans.get_loan(view, number), left, day, ctx.environment.day)
+            return
+        paid = _attempt(ctx, partial(pay_as_of, ctx, number, left, day, count_late_tomorrow, Source.SET_OFF))
+        if paid is not None and paid[0]:
+            ctx.emit(SetOff(number, member, paid[0]))
+
+
+def _list_missed_days(ctx: Context, number: int, value_day: int) -> list[int]:
+    """List the past days, from a value date on, at whose end an instalment first needed the money."""
+    book, _ = load_book(ctx.enter(loans.ID), number, loans.get_loan(ctx.view, number))
+    first, today, days = _find_first_day(ctx, number, value_day), ctx.environment.day, []
+    for n in reversed(range(book.state.due_n)):
+        row = book.row(n)
+        if 0 < row.paid_day <= first:
+            break
+        day = max(book.find_deadline(row.due_day).last_day, first)
+        if day < (row.paid_day if row.is_paid else today):
+            days.append(day)
+    return list(dict.fromkeys(days))
+
+
+# --- undoing
+
+
+def undo(ctx: Context, number: int, event: int, amount: int, value_day: int) -> None:
+    """Return so much of what `pay` has paid to the current account. Before version 4, all or nothing."""
+    if not LendingRules.of(ctx).value_dates:
+        if event and _may_reopen(ctx.view, number, event):
+            _attempt(ctx, partial(repayments.reverse, ctx.enter(loans.ID), number, event))
+    elif event:
+        _attempt(ctx, partial(take_out, ctx, number, event, amount))
+    else:
+        _attempt(ctx, partial(recoveries.reverse_recovery, ctx, number, amount, value_day))
+
+
+def follow_money(ctx: Context, account: Address, asset: int, amount: int, since: int) -> None:
+    """Undo what a current account has paid on its member's loans since a day, until it holds an amount."""
+    view = ctx.view
+    if not LendingRules.of(ctx).value_dates or count_collectable(view, account, asset) >= amount:
+        return
+    member, row = (
+        find_by_account(view, account),
+        get_account(view, account_key(account, Chart.FREE_BALANCE, asset)),
+    )
+    if member is None or row is None or row.is_frozen:
+        return
+    begun = view.gas_used
+    for day, number, event, paid in (
+        _attempt(ctx, partial(_list_paid_since, view, member, asset, since)) or ()
+    ):
+        part = min(paid, amount - count_collectable(view, account, asset))
+        if part <= 0 or view.gas_used - begun > STEP_GAS_MAX:
+            return
+        undo(ctx, number, event, part, day)
+        if not event:
+            recoveries.add_own(view, number, day, -part)
+
+
+def _list_paid_since(view: View, member: int, asset: int, since: int) -> list[tuple[int, int, int, int]]:
+    """List the day, loan, event and amount of what a member has paid on their own loans, the newest first."""
+    found, payers = [], (get_member(view, member).account, loans.ADDRESS_OF)
+    numbers = [number for _, number in loans.LOANS.scan_index(view, loans.BY_MEMBER, member)]
+    for number in (*numbers, *_list_ended(view, member, since)):
+        stored = loans.STATES.get(view, loans.STATES.key(number))
+        if stored is None or get_product(view, stored.product).asset != asset:
+            continue
+        for key, own in OWN_RECOVERIES.scan(view, number, start=OWN_RECOVERIES.key(number, since)):
+            found.append((OWN_RECOVERIES.parts(key)[1], number, 0, own.amount))
+        for event in range(stored.state.events, 0, -1):
+            entry, payment = get_entry(view, number, event), get_payment(view, number, event)
+            if (entry.day if payment is None else payment.posted) < since:
+                break
+            is_own = payment is not None and payment.source in _FROM_CURRENT_ACCOUNT and entry.payer in payers
+            if is_own and entry.day >= since and not entry.is_reversed:
+                found.append((entry.day, number, event, entry.amount))
+    return sorted(found, reverse=True)
+
+
+# --- before version 4
+
+
+def _find_value_day(ctx: Context, number: int, day: int) -> int:
+    """Return the nearest day to which a payment on a loan can be backdated."""
+    return max(day, ctx.environment.day - loans.BACKDATE_DAYS_MAX, loans.get_origin(ctx.view, number).as_of)
 
 
 def _repay_and_backdate(
@@ -90,12 +311,6 @@ def _repay_and_backdate(
     if day < today:
         repayments.backdate(inside, number, event, day)
     return amount, event
-
-
-def undo(ctx: Context, number: int, event: int) -> None:
-    """Return a payment to the borrower's current account."""
-    if event and _may_reopen(ctx.view, number, event):
-        _attempt(ctx, partial(repayments.reverse, ctx.enter(loans.ID), number, event))
 
 
 def _may_reopen(view: View, number: int, event: int) -> bool:

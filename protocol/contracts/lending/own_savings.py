@@ -230,6 +230,23 @@ def count_used_up(view: View, number: int, loan: Loan, product: Product, princip
     return min(own.taken, _compute_needed(view, number, loan, product, principal_out) - own.locked)
 
 
+def count_unlocked(view: View, number: int, loan: Loan, product: Product, principal_out: int) -> int:
+    """Return by how much a loan's lock falls short, apart from what set-off has taken."""
+    own = get_own_savings(view, number)
+    return max(_compute_needed(view, number, loan, product, principal_out) - own.locked - own.taken, 0)
+
+
+def locks_savings(view: View, number: int, loan: Loan) -> bool:
+    """Return whether a loan's terms lock any of the borrower's savings."""
+    return get_options(view, loan.product).lock_savings or get_own_savings(view, number).pledged > 0
+
+
+def note_given_back(view: View, number: int, amount: int) -> None:
+    """Note that savings which set-off had taken are in their account again."""
+    own = get_own_savings(view, number)
+    _put(view, number, replace(own, taken=max(own.taken - amount, 0)))
+
+
 def release_lock(ctx: Context, number: int) -> None:
     """Release all that a loan locks, because it is charged off or about to be paid off."""
     own = get_own_savings(ctx.view, number)

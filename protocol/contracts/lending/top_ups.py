@@ -12,7 +12,9 @@ from typing import Annotated
 
 from protocol.contracts.ledger.accounts import account_key
 from protocol.contracts.ledger.chart import Chart
+from protocol.contracts.lending import cover
 from protocol.contracts.lending.book import Book
+from protocol.contracts.lending.clearing import check_cleared
 from protocol.contracts.lending.disbursement_charges import include_charges
 from protocol.contracts.lending.errors import LendingError, TopUpError
 from protocol.contracts.lending.events import Repaid, ToppedUp
@@ -170,7 +172,7 @@ def pay_off_replaced(ctx: Context, number: int, loan: Loan, owner: Address, term
         guarantees end before it. 2. it cannot be reversed, which would hand the borrower more than was lent.
     """
     for payoff in terms.payoffs:
-        security.end_guarantees(ctx, payoff.loan)
+        _end_guarantees(ctx, payoff.loan)
         book, before = load_book(ctx, payoff.loan, get_loan(ctx.view, payoff.loan))
         book.pay(payoff.amount)
         event = add_event(ctx, payoff.loan, book.state, EntryKind.PAID, payoff.amount, owner)
@@ -182,3 +184,13 @@ def pay_off_replaced(ctx: Context, number: int, loan: Loan, owner: Address, term
     if list_replaced(ctx.view, number):
         security.lock_promised(ctx, number)
         adjust_lock(ctx, number, loan, get_product(ctx.view, loan.product), loan.principal)
+
+
+def _end_guarantees(ctx: Context, number: int) -> None:
+    """End the guarantees of a replaced loan. A top-up must not free security for money that may bounce."""
+    if not LendingRules.of(ctx).clearing_period:
+        security.end_guarantees(ctx, number)
+        return
+    if cover.has_security(ctx.view, number, get_loan(ctx.view, number)):
+        check_cleared(ctx, number)
+    cover.end_guarantees(ctx, number)

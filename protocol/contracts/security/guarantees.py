@@ -19,7 +19,8 @@ from protocol.contracts.members.records import (
 from protocol.contracts.members.status import bind, unbind
 from protocol.contracts.savings.errors import SavingsError
 from protocol.contracts.savings.methods import lock, seize, unlock
-from protocol.contracts.savings.records import AccountId, get_product, get_savings, sum_savings
+from protocol.contracts.savings.records import ACCOUNTS, AccountId, get_product, get_savings, sum_savings
+from protocol.contracts.savings.reversals import count_free_savings
 from protocol.contracts.security.errors import SecurityError
 from protocol.contracts.security.events import Called, Holds, Replaced, Stood
 from protocol.contracts.security.records import (
@@ -252,6 +253,29 @@ def lock_rest(ctx: Context, loan: int, case: Case) -> None:
                 fail(SecurityError.STATE, "security.savings_withdrawn", None, guarantor)
             put_guarantee(view, loan, guarantor, replace(guarantee, held=guarantee.amount))
             _note(ctx, case, loan, rest)
+
+
+def restore_guarantee(ctx: Context, loan: int, guarantor: int, guarantee: Guarantee) -> bool:
+    """Let a guarantee that has ended bind again, with nothing locked; returns whether there was room."""
+    view = ctx.view
+    others = dict(list_guarantees(view, loan))
+    if guarantor in others or len(others) >= GUARANTEES_MAX or len(list_given(view, guarantor)) >= LOANS_MAX:
+        return False
+    put_guarantee(view, loan, guarantor, replace(guarantee, held=0))
+    bind(view, guarantor, ID)
+    return True
+
+
+def lock_again(ctx: Context, loan: int, guarantor: int, guarantee: Guarantee, at_most: int) -> None:
+    """Lock more for a guarantee, as far as its savings account still exists and has free money."""
+    if ACCOUNTS.get(ctx.view, ACCOUNTS.key(guarantee.account)) is None:
+        return
+    more = min(at_most, count_free_savings(ctx.view, guarantee.account))
+    if more > 0:
+        lock(ctx, guarantee.account, more)
+        _note(ctx, get_case(ctx.view, loan), loan, more)
+        put_guarantee(ctx.view, loan, guarantor, replace(guarantee, held=guarantee.held + more))
+        ctx.emit(Holds(loan, guarantor, guarantee.held + more))
 
 
 def shrink_guarantees(ctx: Context, loan: int, case: Case, out: int, whole: int, spare: int) -> int:

@@ -54,9 +54,15 @@ def note(ctx: Context, day: int, account: bytes, debit: int, loan: int = 0) -> N
     Args:
         debit: negative for a credit.
     """
-    asset, account_class = int.from_bytes(account[22:26], "big"), int.from_bytes(account[20:22], "big")
-    for year in list_years(ctx, asset, day) if debit else ():
-        note_late_class(ctx, asset, year, account_class, debit)
+    for year in list_years(ctx, int.from_bytes(account[22:26], "big"), day) if debit else ():
+        note_for_year(ctx, year, account, debit, loan)
+
+
+def note_for_year(ctx: Context, year: int, account: bytes, debit: int, loan: int = 0) -> None:
+    """Add to an account's balance at the end of one of the years of `list_years`."""
+    if debit:
+        name = AccountName.from_key(account)
+        note_late_class(ctx, name.asset, year, name.class_, debit)
         add_late(ctx.view, CUT_OFF, CUT_OFF.key(year, account, loan, ctx.environment.day), debit)
 
 

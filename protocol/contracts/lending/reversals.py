@@ -1,0 +1,120 @@
+"""Taking a payment back out of its loan (version 4), because the money behind it never came.
+
+*Source*: docs/internals/loan-history.md#reversals.
+"""
+
+from typing import Final
+
+from protocol.contracts.ledger.accounts import account_key
+from protocol.contracts.ledger.chart import Chart, PostingCode
+from protocol.contracts.lending import checkpoints, cover, recoveries
+from protocol.contracts.lending.book import Book
+from protocol.contracts.lending.errors import LendingError
+from protocol.contracts.lending.events import Reversed
+from protocol.contracts.lending.history import act_for, reopen, revise
+from protocol.contracts.lending.payments import (
+    PAYMENTS,
+    Payment,
+    Source,
+    get_entry,
+    get_payment,
+    locate,
+    reduce_entry,
+)
+from protocol.contracts.lending.posting import Split, load_book, save_book
+from protocol.contracts.lending.records import Entry, LoanStatus, get_origin
+from protocol.contracts.lending.replay import History
+from protocol.contracts.members.records import OPEN_STATUSES, get_member
+from protocol.contracts.treasury import cut_off
+from protocol.contracts.treasury.value_dates import MovedDate, Reason, note_moved
+from protocol.vm.context import Context, fail
+from protocol.vm.records import replace
+
+REPLAY_GAS: Final = 300_000
+"""The most that the replay of a reversal may use, which leaves enough for putting the amount back."""
+
+
+def take_out(ctx: Context, loan: int, event: int, amount: int) -> None:
+    """Return so much of a payment to the borrower's current account, as far as the loan still has it.
+
+    *Rule*: the loan of a former member stays closed.
+    """
+    history, entry = History(ctx.view, loan), get_entry(ctx.view, loan, event)
+    borrower, amount = get_member(ctx.view, history.loan.member), min(amount, entry.amount)
+    if entry.is_reversed or borrower.status not in OPEN_STATUSES:
+        return
+    ctx = act_for(ctx, borrower.account)
+    if history.loan.status in (LoanStatus.CHARGED_OFF, LoanStatus.RECOVERED):
+        reduce_entry(ctx.view, loan, event, entry, amount)
+        recoveries.raise_claim(ctx, loan, amount)
+    elif ctx.attempt(REPLAY_GAS, lambda: _replay_without(ctx, history, event, entry, amount)) is not None:
+        _put_back(ctx, history, event, entry, amount)
+    ctx.emit(Reversed(loan, history.loan.member, event, amount))
+
+
+def reverse_payment(ctx: Context, loan: int, event: int, entry: Entry) -> Book:
+    """Return a whole payment to its payer on the word of officers; returns today's book.
+
+    *Rule*: the payer keeps the money, so there is no fallback, and released security forbids it.
+
+    Raises:
+        CallFailed: NOT_REVERSIBLE.
+    """
+    view, history = ctx.view, History(ctx.view, loan)
+    if cover.is_released(view, loan, history.loan, ctx.environment.day):
+        fail(LendingError.NOT_REVERSIBLE, "lending.replay", None, loan)
+    revision = revise(ctx, history, locate(event, entry.day, get_payment(view, loan, event)))
+    reduce_entry(view, loan, event, entry, entry.amount)
+    book = revision.post(-entry.amount, entry.payer)
+    ctx.emit(Reversed(loan, history.loan.member, event, entry.amount))
+    return book
+
+
+def _replay_without(ctx: Context, history: History, event: int, entry: Entry, amount: int) -> None:
+    view, number, stored = ctx.view, history.number, history.stored
+    payment = get_payment(view, number, event)
+    position = locate(event, entry.day, payment)
+    if history.loan.status == LoanStatus.CLOSED and payment is None and event == stored.events:
+        stored.sealed = get_origin(
+            view, number
+        ).sealed  # earlier versions sealed a secured loan at its payoff
+    is_released = cover.is_released(view, number, history.loan, ctx.environment.day)
+    revision = revise(ctx, history, position)
+    reduce_entry(view, number, event, entry, amount)
+    book = revision.post(-amount, refunded_max=amount)
+    is_whole_payoff = (event, amount) == (stored.events, entry.amount)
+    if is_released and not is_whole_payoff and book.state.advance > stored.advance:
+        # A later payoff has become an advance, which could be refunded although the security is gone.
+        fail(LendingError.NOT_REVERSIBLE, "lending.replay", None, number)
+
+
+def _put_back(ctx: Context, history: History, event: int, entry: Entry, amount: int) -> None:
+    """Let what a payment paid be owed again from today on."""
+    view, number, today = ctx.view, history.number, ctx.environment.day
+    book, before = load_book(ctx, number, history.loan)
+    payment = get_payment(view, number, event) or Payment(Source.TRANSFER, entry.day)
+    old = replace(book.state)
+    book.put_back(amount, payment.interest, payment.penalty)
+    split = Split.between(book.state, old)
+    left = replace(
+        payment,
+        interest=max(payment.interest - split.interest, 0),
+        penalty=max(payment.penalty - split.penalty, 0),
+    )
+    PAYMENTS.put(view, PAYMENTS.key(number, event), left)
+    reduce_entry(view, number, event, entry, amount)
+    reopen(ctx, number, book)
+    current = account_key(get_member(view, book.loan.member).account, Chart.FREE_BALANCE, book.product.asset)
+    with cut_off.stamped(ctx, entry.day, PostingCode.LOAN_MOVED):
+        save_book(ctx, number, book, before, current, -sum(split))
+    checkpoints.store_barrier(ctx, number, book)
+    for year in cut_off.list_years(ctx, book.product.asset, entry.day):
+        cut_off.note_for_year(ctx, year, current, -sum(split))
+        for account, part in split.list_accounts(book.product, book.loan.product):
+            cut_off.note_for_year(ctx, year, account, part, number)
+    note_moved(
+        ctx,
+        MovedDate(
+            book.product.asset, amount, entry.day, today, Reason.LOAN_HISTORY, book.loan.member, number
+        ),
+    )

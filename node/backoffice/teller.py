@@ -1,6 +1,7 @@
 """What a teller countersigns: the activation of a device, and the transactions of members without a phone."""
 
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from typing import Any, Final, NamedTuple
 
 from node.backoffice.enrolment import Holder, make_group_policy, submit_application
@@ -22,6 +23,7 @@ from protocol.contracts import auth
 from protocol.contracts.assets.cash import confirm_cash
 from protocol.contracts.members import dormancy
 from protocol.contracts.members.records import MemberKind
+from protocol.contracts.teller.debits import issue_receipt
 from protocol.vm.program import TAG_RESULT, acted_by
 
 COUNTER_GAS: Final = 100_000
@@ -132,6 +134,13 @@ def prepare_withdrawal(teller: Account, letter: ActivationLetter, cash_out: tupl
         return acted_by(own, cash_out), (confirm_cash.contract, confirm_cash.id, 1 - own, ((TAG_RESULT, 0),))
 
     return _build(teller, letter, make_calls)
+
+
+def add_receipt(teller: Account, letter: ActivationLetter, tx: Transaction, asset: int) -> Transaction:
+    """End a withdrawal or transfer with the teller's call that gives it the till's next receipt number."""
+    call = issue_receipt.instruction(teller.address, letter.account, asset)
+    program: Any = tx.program
+    return replace(tx, program=(program[0], (*program[1], acted_by(tx.actors.index(teller.address), call))))
 
 
 def prepare_group_activation(

@@ -7,6 +7,7 @@ from node.client.reader import Reader
 from protocol.codec import Value
 from protocol.contracts.allocation import Part, Target
 from protocol.contracts.teller.deposits import deposit
+from protocol.contracts.teller.paper import enter_paper_deposit
 from protocol.types import Address
 
 
@@ -21,12 +22,19 @@ def make_deposit(
     savings: Mapping[int, int],
     shares: Mapping[int, int],
     current: int,
+    day: int | None = None,
 ) -> Value:
-    """Return the call of a deposit. Its parts are served in the order of these arguments."""
+    """Return the call of a deposit. Its parts are served in the order of these arguments.
+
+    Args:
+        day: of a paper receipt that is entered later.
+    """
     named = ((Target.LOAN, loans), (Target.SAVINGS, savings), (Target.SHARES, shares))
     parts = [Part(target, number, part) for target, given in named for number, part in given.items()]
     if current:
         parts.append(Part(Target.CURRENT_ACCOUNT, 0, current))
+    if day is not None:
+        return enter_paper_deposit.instruction(teller, member, asset, amount, slip, tuple(parts), day)
     return deposit.instruction(teller, member, asset, amount, slip, tuple(parts))
 
 

@@ -17,7 +17,7 @@ from typing import Final
 from node.backoffice.accounting.source import Source, date_of, refuse
 from node.client.exports.class_names import name_class
 from node.client.exports.descriptions import describe, describe_memo, name_party
-from node.client.exports.remarks import add_remarks, shorten_receipt
+from node.client.exports.remarks import add_remarks, add_value_days, shorten_receipt
 from node.client.exports.report_table import Cell, Table, make_columns
 from node.common.errors import OperationError
 from node.common.i18n.message import _
@@ -188,7 +188,8 @@ def load_statement(source: Source) -> AccountExport:
     account = _read_account(source)
     postings = list(source.walk_days(account, source.first_day, source.last_day))[::-1]
     opening = source.find_posted_balance(account, source.first_day - 1)
-    return AccountExport(account, opening, _add_remarks(source, postings), source.days)
+    dated = add_value_days(_add_remarks(source, postings), source.books.view)
+    return AccountExport(account, opening, dated, source.days)
 
 
 def _read_account(source: Source) -> bytes:

@@ -31,6 +31,7 @@ from protocol.contracts.savings.records import ID as SAVINGS
 from protocol.contracts.shares.records import ID as SHARES
 from protocol.contracts.teller import claims as teller_claims
 from protocol.contracts.teller import reversals as teller
+from protocol.contracts.teller.paper import PaperReceiptEntered
 from protocol.contracts.treasury import bookings, spending
 from protocol.contracts.treasury.bookings import BookingTurned
 from protocol.contracts.treasury.records import PaymentState
@@ -61,6 +62,7 @@ _EVENTS: Final[dict[str, tuple[type[EventRecord], ...]]] = {
         lending.ChargedOff,
         deposits.CashRefunded,
         teller.Reversed,
+        PaperReceiptEntered,
         teller_claims.WrittenOff,
     ),
     "streams": (spending.Streamed,),

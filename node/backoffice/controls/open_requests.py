@@ -17,6 +17,7 @@ from protocol.contracts.controls.shortages import find_shortage
 from protocol.contracts.ledger.accounts import account_key, get_account
 from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.stored import load_program
+from protocol.contracts.teller.records import find_debit
 from protocol.crypto import sha256
 from protocol.types import Address
 from protocol.vm.view import View
@@ -99,6 +100,14 @@ def _list_reversed(view: View, number: int, member: Address) -> list[ReceiptId]:
 
 
 def _describe_reversal(at: StateAtTime, number: int, receipt: ReceiptId) -> Notice:
+    if find_debit(at.view, receipt):
+        text = _(
+            "Request {n} asks to reverse a withdrawal or transfer of {sum} (receipt {receipt}).",
+            n=number,
+            sum=at.format_amount(get_receipt(at.view, receipt).amount, receipt.asset),
+            receipt=receipt.receipt,
+        )
+        return Notice(number, "reversal", text)
     holds = [row for __, row in REVERSAL_HOLDS.scan(at.view, number) if row.credit == sha256(receipt.key)]
     text = _(
         "Request {n} asks to reverse a deposit of {sum} (receipt {receipt}). Of that, {held} is held in the "
@@ -117,6 +126,13 @@ def _describe_till_call(
     if receipt := _find_reversed(at.view, call):
         yield _describe_reversal(at, number, receipt)
     match call.name, call.arguments:
+        case "teller.enter_paper_deposit" | "teller.enter_paper_withdrawal", {"amount": int(amount)}:
+            text = _(
+                "Request {n} enters a paper receipt of {sum}. Count the till only after it has run.",
+                n=number,
+                sum=at.format_amount(amount, asset),
+            )
+            yield Notice(number, "other", text)
         case "assets.hand_over", {"amount": int(amount)}:
             text = _(
                 "Request {n} asks for a hand-over of {sum}.", n=number, sum=at.format_amount(amount, asset)

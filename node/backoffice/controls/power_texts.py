@@ -124,6 +124,7 @@ WORDINGS: Final = {
     "shares.decline_transfer": Wording(_("decline transfers of shares")),
     "teller.confirm": Wording(_CONFIRM_CASH),
     "teller.deposit": _TAKE_CASH,
+    "teller.issue_receipt": Wording(_CONFIRM_CASH),
     "treasury.approve": Wording(
         _("approve small payments"),
         _("{limit} of payments in {days} days"),

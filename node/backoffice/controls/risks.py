@@ -124,6 +124,7 @@ RISKS: Final = (
     Risk("payments", ("treasury.approve",), DutyKind.PAYMENT, seconds=(BOOKKEEPER,)),
     Risk("payments", ("treasury.approve_booking",), DutyKind.JOURNAL_ENTRY, seconds=(BOOKKEEPER,)),
     Risk("payments", ("lending.waive", "charges.waive"), DutyKind.WAIVER, seconds=(LOAN_OFFICER,)),
+    Risk("payments", ("teller.enter_paper_withdrawal",), DutyKind.PAYMENT, takes_two=True),
     Risk("overrides", (LEND_ALONE,), DutyKind.LOAN_OVERRIDE),
     Risk(
         "overrides",
@@ -168,7 +169,7 @@ GIVES_NOTHING: Final = {
     ),
     "It moves a till's cash, which the risks of taking deposits already count.": (
         "assets.confirm_cash assets.count_cash assets.draw assets.hand_over assets.refund_cash "
-        "teller.confirm teller.reverse"
+        "teller.confirm teller.enter_paper_deposit teller.issue_receipt teller.reverse"
     ),
     "It pays what the owner of the money has asked for.": (
         "bank.approve_payout_batch bank.make_payout_batch bridge.settle settlement.settle_estate "

@@ -16,6 +16,8 @@ from protocol.contracts.assets.deposits import compute_ref
 from protocol.contracts.assets.receipts import ReceiptId
 from protocol.contracts.ledger.accounts import get_account
 from protocol.contracts.ledger.chart import Chart, PostingCode
+from protocol.contracts.teller.records import find_debit_at
+from protocol.contracts.teller.reversals import Reversed
 from protocol.money import SECONDS_PER_DAY
 from protocol.types import Address
 from protocol.vm.view import View
@@ -102,8 +104,20 @@ class Books:
 
     def find_receipt(self, posting: Posting) -> ReceiptId | None:
         """Return the receipt of the deposit that a posting makes or undoes. Early deposits have none."""
-        if posting.code not in DEPOSIT_CODES:
-            return None
+        return self._find_by_ref(posting) if posting.code in DEPOSIT_CODES else None
+
+    def find_debit(self, posting: Posting) -> ReceiptId | None:
+        """Return the receipt of the withdrawal or transfer that a posting makes or undoes."""
+        if posting.code in (PostingCode.WITHDRAWAL_REVERSED, PostingCode.TRANSFER_REVERSED):
+            return self._find_by_ref(posting)
+        owners = [
+            owner_of(key) for key in (posting.debit, posting.credit) if class_of(key) == Chart.FREE_BALANCE
+        ]
+        is_payee = len(owners) > 1 and posting.is_credit
+        found = find_debit_at(self.view, owners[0], *place_of(posting)) if owners and not is_payee else None
+        return found if found and found.asset == asset_of(posting.account) else None
+
+    def _find_by_ref(self, posting: Posting) -> ReceiptId | None:
         asset, slip = asset_of(posting.account), receipts.fold_slip(posting.ref)
         for teller in self._list_tellers(posting):
             found = list(receipts.list_indexed(self.view, receipts.BY_SLIP, slip, teller, asset))
@@ -118,6 +132,8 @@ class Books:
 
     def _list_tellers(self, posting: Posting) -> list[Address]:
         """A deposit that was pending reaches the member from class 2180, so only its event names the till."""
+        if posting.code == PostingCode.TRANSFER_REVERSED:
+            return [one.teller for one in Reversed.find_all(self.read_events(place_of(posting)))]
         tills = [owner_of(key) for key in (posting.account, posting.contra) if class_of(key) == Chart.CASH]
         return tills or [
             one.cashier

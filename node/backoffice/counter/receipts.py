@@ -6,7 +6,15 @@ from typing import Final
 
 from node.backoffice.counter.accounts import CLAIM, CURRENT, LOAN, SAVINGS, SHARES, Holder
 from node.backoffice.counter.journal import Books, Place, place_of
-from node.backoffice.counter.transactions import DEPOSIT, OTHER, Target, Transaction, summarise
+from node.backoffice.counter.transactions import (
+    DEPOSIT,
+    OTHER,
+    TRANSFER,
+    WITHDRAWAL,
+    Target,
+    Transaction,
+    summarise,
+)
 from node.common.journal.postings import Posting, class_of
 from protocol.contracts.assets.deposits import compute_ref
 from protocol.contracts.assets.receipts import ReceiptId, ReceiptState, get_receipt
@@ -15,6 +23,8 @@ from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.lending.events import Repaid
 from protocol.contracts.member_claims import claim_key
 from protocol.contracts.shares import records as shares
+from protocol.contracts.teller.records import find_debit
+from protocol.vm.view import View
 
 _RECEIVED: Final = (PostingCode.CASH_IN, PostingCode.CASH_PENDING)
 
@@ -93,3 +103,9 @@ def _find_balance_after(books: Books, account: bytes, place: Place) -> int:
     if last := books.load(account, following - 1, following - 1):
         return last[0].balance
     return sum([one.balance - one.signed for one in books.load(account, following, following)])
+
+
+def find_kind(view: View, receipt: ReceiptId) -> str:
+    """Return whether a receipt is for a deposit, a withdrawal or a transfer."""
+    debit = find_debit(view, receipt)
+    return DEPOSIT if debit is None else WITHDRAWAL if debit.is_withdrawal else TRANSFER

@@ -36,6 +36,7 @@ _CASH_KINDS: Final = {
     PostingCode.CASH_IN: DEPOSIT,
     PostingCode.CASH_OUT: WITHDRAWAL,
     PostingCode.CASH_REVERSED: REVERSAL,
+    PostingCode.WITHDRAWAL_REVERSED: REVERSAL,
 }
 _SAVINGS_CODES: Final = (PostingCode.SAVINGS_IN, PostingCode.SAVINGS_OUT, PostingCode.SAVINGS_REVERSED)
 _SHARE_CODES: Final = (PostingCode.SHARES_BOUGHT, PostingCode.SHARES_INSTALMENT)

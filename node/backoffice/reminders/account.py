@@ -5,7 +5,7 @@ from typing import Final, NamedTuple
 
 from node.backoffice.loan_standing import open_loan
 from node.backoffice.reminders.bank import find_account_to_tell, list_bank_notices
-from node.backoffice.reminders.cash import list_undone
+from node.backoffice.reminders.cash import list_paper_withdrawals, list_undone
 from node.backoffice.reminders.counter import list_counter_notices
 from node.backoffice.reminders.debts import list_debts
 from node.backoffice.reminders.guarantee_requests import find_member_to_tell, list_guarantee_requests
@@ -30,6 +30,7 @@ from protocol.contracts.savings import records as savings
 from protocol.contracts.security.records import list_given, list_guarantees
 from protocol.contracts.security.requests import REQUESTS
 from protocol.contracts.surplus import records as surplus
+from protocol.contracts.teller.records import PAPER_RECEIPTS
 from protocol.contracts.voting.deposits import DEPOSIT_CLAIMS
 from protocol.contracts.voting.secret_records import ASKERS
 from protocol.types import Address
@@ -80,6 +81,9 @@ def list_owners(view: View, changed: Iterable[bytes]) -> Iterator[Address]:
         elif key.startswith(RECEIPTS.prefix):
             if (receipt := RECEIPTS.get(view, key)) and receipt.state >= ReceiptState.REFUNDED:
                 yield receipt.member
+        elif key.startswith(PAPER_RECEIPTS.prefix):
+            if paper := PAPER_RECEIPTS.get(view, key):
+                yield paper.member
         elif key.startswith(ENTRIES.prefix):
             owner, kind, __ = ENTRIES.parts(key)
             if kind == EntryKind.RECORD and find_change_time(view, owner):
@@ -290,8 +294,9 @@ def _list_deposits(at: StateAtTime, owner: Owner) -> Iterator[Reminder]:
         yield Reminder("deposit", str(number), "waits", text, command, facts={"proposal": number})
 
 
-def _list_undone_cash(at: StateAtTime, owner: Owner) -> Iterator[Reminder]:
-    return list_undone(at, owner.account)
+def _list_cash_notices(at: StateAtTime, owner: Owner) -> Iterator[Reminder]:
+    yield from list_undone(at, owner.account)
+    yield from list_paper_withdrawals(at, owner.account)
 
 
 def _list_counter_notices(at: StateAtTime, owner: Owner) -> Iterator[Reminder]:
@@ -323,7 +328,7 @@ _SOURCES: Final = (
     _list_record_change,
     _list_restrictions,
     _list_dormancy,
-    _list_undone_cash,
+    _list_cash_notices,
     _list_counter_notices,
     _list_outside_money,
     _list_instalments,

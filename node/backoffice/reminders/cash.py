@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 from typing import Final
 
+from node.backoffice.reminders.counter import COUNTER_KIND
 from node.backoffice.reminders.reminder import Reminder, SharedReminder, StateAtTime
 from node.common.i18n.dates import say_day
 from node.common.i18n.message import _
@@ -12,7 +13,13 @@ from protocol.contracts.assets.receipts import Receipt, ReceiptId
 from protocol.contracts.controls.officers import Officers
 from protocol.contracts.controls.roles import SECOND_OFFICERS
 from protocol.contracts.restrictions import is_stopped
-from protocol.contracts.teller.records import REVERSALS
+from protocol.contracts.teller.records import (
+    PAPER_BY_MEMBER,
+    PAPER_RECEIPTS,
+    REVERSALS,
+    find_debit,
+    get_value_day,
+)
 from protocol.contracts.tills import CASHIERS
 from protocol.contracts.treasury.records import TREASURER
 from protocol.types import Address
@@ -58,6 +65,22 @@ def list_undone(at: StateAtTime, account: Address) -> Iterator[Reminder]:
             yield _make_notice(at, receipt, row)
 
 
+def list_paper_withdrawals(at: StateAtTime, account: Address) -> Iterator[Reminder]:
+    """List the withdrawals that officers have lately entered from paper, without the member's key or code."""
+    for __, teller, asset, number in PAPER_RECEIPTS.scan_index(at.view, PAPER_BY_MEMBER, account):
+        receipt = ReceiptId(teller, asset, number)
+        row = receipts.get_receipt(at.view, receipt)
+        is_recent = at.today - row.day <= NOTICE_DAYS and row.state == receipts.ReceiptState.CREDITED
+        if is_recent and find_debit(at.view, receipt):
+            text = _(
+                "A cash withdrawal of {sum} on {day} was entered from a paper slip. If you did not sign it, "
+                "tell a supervisor",
+                sum=at.format_amount(row.amount, asset),
+                day=say_day(get_value_day(at.view, receipt, row)),
+            )
+            yield Reminder(COUNTER_KIND, f"{at.format_address(teller)}.{asset}.{number}", "done", text)
+
+
 def _make_notice(at: StateAtTime, receipt: ReceiptId, row: Receipt) -> Reminder:
     reversal = REVERSALS.get(at.view, receipt.key_in(REVERSALS))
     gaps = {"sum": at.format_amount(row.amount, receipt.asset), "day": say_day(row.day), "n": receipt.receipt}
@@ -66,6 +89,13 @@ def _make_notice(at: StateAtTime, receipt: ReceiptId, row: Receipt) -> Reminder:
             "Your cash deposit of {sum} on {day} (receipt {n}) was not credited, and the teller has handed "
             "the cash back. If you did not get it, tell a supervisor",
             **gaps,
+        )
+    elif find_debit(at.view, receipt):
+        text = _(
+            "Your withdrawal or transfer of {sum} on {day} (receipt {n}) was reversed ({reason}). If that is "
+            "wrong, tell a supervisor",
+            **gaps,
+            reason=format_line(reversal.reason),
         )
     else:
         text = _(

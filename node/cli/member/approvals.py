@@ -10,6 +10,7 @@ from node.backoffice.terms.describe import describe_program
 from node.backoffice.terms.proposals import Asked, Values, make_program, read_shown
 from node.cli.member.actions import act, show_receipt
 from node.cli.member.actor import Actor, open_actor
+from node.cli.member.counter_previews import describe_reversals_in
 from node.cli.member.directory import describe_record_changes
 from node.cli.member.member_session import session, tr
 from node.cli.member.review_lists import describe_reviews_in
@@ -74,6 +75,7 @@ def show(item: str, /) -> None:
     lines = _describe(actor, OfficerNames(actor.words), found)
     if actor.account in (found["maker"], *found["approvals"], *found["eligible"]):
         lines += describe_reviews_in(actor, from_hex(found["program"]), to_sign=False)
+        lines += describe_reversals_in(actor, from_hex(found["program"]))
     session.terminal.show(found | {"lines": lines}, "\n".join(lines))
 
 
@@ -198,6 +200,7 @@ def _decide(
     lines = _describe(actor, OfficerNames(actor.words), item)
     if make_call is make_checked_approval:
         lines += describe_reviews_in(actor, from_hex(item["program"]), to_sign=True)
+        lines += describe_reversals_in(actor, from_hex(item["program"]))
     lines.append(said)
     show_receipt(act(actor, (call,), dry_run=dry_run, said="\n".join(lines)), actor.words)
 

@@ -64,6 +64,7 @@ def cash_in(
     savings: Repeated = (),
     shares: Repeated = (),
     current: str = "",
+    day: str = "",
     currency: str = "",
     dry_run: bool = False,
 ) -> None:
@@ -77,13 +78,14 @@ def cash_in(
         savings: Part for a savings account: ACCOUNT=AMOUNT, or AMOUNT if there is only one. Can be repeated.
         shares: Part for shares: CLASS=AMOUNT, or AMOUNT if there is only one class. Can be repeated.
         current: Part that stays in the current account even if a loan is due.
+        day: Day on the slip of a paper receipt that you enter later; a second officer approves.
         currency: Currency symbol. Default: the co-op's currency.
         dry_run: Show what would happen, without signing or sending anything.
     """
     parts = deposits.TypedParts(loan, savings, shares, current)
     if customer := deposits.find_customer(open_actor(), member, currency):
-        deposits.take_deposit(customer, amount, ref, parts, currency, dry_run=dry_run)
-    elif any(parts) or not ref:
+        deposits.take_deposit(customer, amount, ref, parts, currency, day=day, dry_run=dry_run)
+    elif any(parts) or day or not ref:
         raise deposits.refuse_split()
     else:
         texts = [deposits.resolve_number(member), currency, amount, ref]
@@ -93,6 +95,7 @@ def cash_in(
 cash_app.command(deposits.show_accounts, name="accounts")
 cash_app.command(deposits.list_receipts, name="receipts")
 cash_app.command(deposits.list_pending, name="pending")
+cash_app.command(deposits.enter_withdrawal)
 cash_app.command(deposits.refund)
 cash_app.command(deposits.reverse)
 cash_app.command(deposits.list_claims, name="claims")
@@ -128,7 +131,7 @@ def confirm(hold: int, /, *, dry_run: bool = False) -> None:
         hold: Number of the hold.
         dry_run: Show what would happen, without signing or sending anything.
     """
-    act_and_show([(deposits.choose_confirmation(hold), [str(hold)])], dry_run=dry_run)
+    act_and_show(deposits.list_confirming_calls(hold), dry_run=dry_run)
 
 
 @cash_app.command(name="till")

@@ -1,15 +1,18 @@
-"""The commands of `coop cash` for deposits: splitting, listing, refunding and reversing them.
+"""The commands of `coop cash` for receipts: split deposits, paper receipts, lists, refunds and reversals.
 
 The contracts above `assets` are imported where they are used, since other commands of `coop cash` need none.
 """
 
+import datetime
 from typing import Any, Final, Literal, NamedTuple
 
 from node.cli.member.actions import act, act_and_show, describe_receipt, show_receipt
 from node.cli.member.actor import Actor, open_actor
+from node.cli.member.counter_previews import describe_reversal, warn_of_repeats
 from node.cli.member.formatting import name_of
 from node.cli.member.member_session import session, tr
-from node.cli.member.till_warnings import fetch_counter
+from node.cli.member.till_warnings import fetch_counter, numbers_debits
+from node.cli.member.tills import find_teller
 from node.client.arguments import NoMember
 from node.client.json_values import from_hex
 from node.client.transactions import parse_typed_amount
@@ -19,8 +22,10 @@ from node.common.i18n.message import Message, _
 from node.common.i18n.shared_messages import NOTHING_SIGNED
 from node.common.journal.memo_text import format_line
 from node.common.journal.model import format_ref
-from node.common.parsing import normalise
+from node.common.journal.postings import format_day
+from node.common.parsing import normalise, parse_date
 from protocol.contracts.assets.receipts import SLIP_BYTES
+from protocol.money import compute_day, days_from_date
 
 _NO_CUSTOMER: Final = ("rpc.not_yours", "rpc.no_method")
 """Why a gateway may not show a customer: the caller is no teller, or the gateway is older than this command.
@@ -39,6 +44,10 @@ _STATES: Final = {
     "credited": _("credited", "state of a receipt"),
     "refunded": _("refunded", "state of a receipt"),
     "reversed": _("reversed", "state of a receipt"),
+}
+_DEBITS: Final = {
+    "withdrawal": _("withdrawal", "kind of receipt"),
+    "transfer": _("transfer", "kind of receipt"),
 }
 
 
@@ -77,17 +86,21 @@ def refuse_split() -> Failure:
 
 
 def take_deposit(
-    customer: dict[str, Any], amount: str, ref: str, typed: TypedParts, currency: str, *, dry_run: bool
+    customer: dict[str, Any],
+    amount: str,
+    ref: str,
+    typed: TypedParts,
+    currency: str,
+    *,
+    day: str,
+    dry_run: bool,
 ) -> None:
     """Show whom a deposit credits and where it goes, and then post it."""
     from node.client.deposits import make_deposit
 
     actor = open_actor()
     minor, asset = parse_typed_amount(actor.client, amount, currency)
-    slip = from_hex(ref) if ref.startswith("0x") else ref.encode()
-    if len(slip) > SLIP_BYTES:
-        why = _("a slip number has at most {most} bytes.", most=SLIP_BYTES)
-        raise _refuse(why, _("check it"))
+    slip, slip_day = _read_slip(ref, is_needed=bool(day)), _read_day(actor, day) if day else None
     reader = _PartReader(actor, customer, asset.symbol)
     call = make_deposit(
         actor.address,
@@ -99,6 +112,7 @@ def take_deposit(
         savings=reader.read("savings", typed.savings),
         shares=reader.read("shares", typed.shares),
         current=reader.read_amount(typed.current) if typed.current else 0,
+        day=slip_day,
     )
     lines = [
         tr(
@@ -107,6 +121,11 @@ def take_deposit(
             who=_identify(actor, customer),
         )
     ]
+    named_day = None if slip_day is None else format_day(slip_day)
+    warn_of_repeats(actor, customer["member"], asset.number, minor, named_day)
+    if slip_day is not None:
+        session.terminal.note(lines[0])
+        return show_receipt(act(actor, (call,), dry_run=dry_run), actor.words)
     events = actor.simulate(call)["events"]
     lines += [f"  {line}" for line in _predict(actor, events, asset.number)]
     _warn_of_slip(events, ref)
@@ -117,6 +136,54 @@ def take_deposit(
         act_and_show([("teller.confirm", [str(hold)])])
     else:
         show_receipt(receipt, actor.words)
+
+
+def _read_slip(ref: str, *, is_needed: bool) -> bytes:
+    slip = from_hex(ref) if ref.startswith("0x") else ref.encode()
+    if len(slip) > SLIP_BYTES:
+        raise _refuse(_("a slip number has at most {most} bytes.", most=SLIP_BYTES), _("check it"))
+    if is_needed and not slip:
+        raise _refuse(_("a paper receipt needs its slip number."), _("add it after the amount"))
+    return slip
+
+
+def _read_day(actor: Actor, text: str) -> int:
+    today = format_day(compute_day(actor.words.now, actor.genesis.utc_offset_seconds))
+    date = parse_date(text, datetime.date.fromisoformat(today))
+    return max(0, days_from_date(date.year, date.month, date.day))
+
+
+def enter_withdrawal(
+    member: str,
+    amount: str,
+    ref: str,
+    /,
+    *,
+    day: str,
+    savings: int = 0,
+    currency: str = "",
+    dry_run: bool = False,
+) -> None:
+    """Enter a withdrawal that you paid on paper during an outage, as a teller; a second officer approves.
+
+    Args:
+        member: Contact, address or member number.
+        amount: As in 100 or 100.50.
+        ref: Number of the paper slip that the member has signed.
+        day: Day on the slip, such as 2026-07-31.
+        savings: Number of a savings account to use instead of the current account.
+        currency: Currency symbol. Default: the co-op's currency.
+        dry_run: Show what would happen, without signing or sending anything.
+    """
+    texts = [
+        resolve_number(member),
+        currency,
+        amount,
+        ref,
+        str(savings),
+        format_day(_read_day(open_actor(), day)),
+    ]
+    act_and_show([("teller.enter_paper_withdrawal", texts)], dry_run=dry_run)
 
 
 class _PartReader:
@@ -211,14 +278,20 @@ def _fetch_waiting(actor: Actor, asset: int) -> tuple[list[dict[str, Any]], bool
     return counter["pending"], counter.get("canSplit", False)
 
 
-def choose_confirmation(hold: int) -> str:
-    """Return the method that confirms a hold: for a pending deposit `teller.confirm`, if that runs."""
-    actor = open_actor()
+def list_confirming_calls(hold: int) -> list[tuple[str, list[str]]]:
+    """List the calls that confirm a hold. Those of `teller` split a deposit or number a withdrawal."""
+    actor, plain = open_actor(), ("assets.confirm_cash", [str(hold)])
     for asset in actor.words.list_assets():
         waiting, can_split = _fetch_waiting(actor, asset)
-        if can_split and any(one["hold"] == hold and one.get("receipt") for one in waiting):
-            return "teller.confirm"
-    return "assets.confirm_cash"
+        found = next((one for one in waiting if one["hold"] == hold), None) if can_split else None
+        if found and found.get("receipt"):
+            return [("teller.confirm", [str(hold)])]
+        if found and not found["isIn"] and numbers_debits(actor, asset):
+            return [
+                plain,
+                ("teller.issue_receipt", [found["member"], actor.words.list_assets()[asset].symbol]),
+            ]
+    return [plain]
 
 
 def show_accounts(member: str, /, *, currency: str = "") -> None:
@@ -272,25 +345,30 @@ def list_pending(*, currency: str = "") -> None:
     session.terminal.show(items, "\n".join(lines) or tr("No cash deposit is pending."))
 
 
-def list_receipts(day: str = "", /, *, teller: str = "", currency: str = "") -> None:
+def list_receipts(day: str = "", /, *, teller: str = "", currency: str = "", all_kinds: bool = False) -> None:
     """List the cash deposits of a till on one day, by receipt number.
 
     Args:
         day: As in 2030-01-31. Default: today.
         teller: Contact or address of the till's teller. Default: you.
         currency: Currency symbol. Default: the co-op's currency.
+        all_kinds: Also list withdrawals and transfers.
     """
     actor = open_actor()
     asset = actor.words.find_asset(currency).number
-    items = _fetch_receipts(actor, teller, asset, day=normalise(day) or None)
+    items = _fetch_receipts(actor, teller, asset, all_kinds, day=normalise(day) or None)
     lines = [_describe_receipt(actor, one, asset) for one in items]
     session.terminal.show(items, "\n".join(lines) or tr("The till issued no receipts on that day."))
 
 
-def _fetch_receipts(actor: Actor, teller: str, asset: int, **which: object) -> list[dict[str, Any]]:
+def _fetch_receipts(
+    actor: Actor, teller: str, asset: int, all_kinds: bool, **which: object
+) -> list[dict[str, Any]]:
     from node.client.deposits import list_pages
 
-    till = session.home.format_address(session.home.find_address(teller)) if teller else actor.account
+    till = find_teller(actor, teller)
+    if all_kinds and fetch_counter(actor, asset).get("numbersDebits", False):
+        which["allKinds"] = True
     return list(
         list_pages(
             actor.signer, "teller_listReceipts", officer=actor.account, teller=till, asset=asset, **which
@@ -306,14 +384,23 @@ def _describe_receipt(actor: Actor, one: dict[str, Any], asset: int) -> str:
         day=say_day(one["day"]),
         sum=actor.words.format_amount(int(one["amount"]), asset),
         who=_name_member(one["member"], one["memberNumber"]),
-        state=_STATES[one["state"]],
+        state=_describe_state(one),
     )
     if slip:
         first += tr("   slip {slip}", slip=slip)
     details = [_describe_move(actor, move, asset) for move in one["moves"]]
+    if one.get("valueDay", one["day"]) < one["day"]:
+        details.append(tr("value date {day}", day=say_day(one["valueDay"])))
     if one["reason"] is not None:
         details.append(tr("reason: {reason}", reason=format_line(one["reason"])))
     return "\n  ".join([first, *details])
+
+
+def _describe_state(one: dict[str, Any]) -> Message:
+    debit = _DEBITS.get(one.get("kind", ""))
+    if debit is None:
+        return _STATES[one["state"]]
+    return _("{what}, since reversed", what=debit) if one["state"] == "reversed" else debit
 
 
 def _name_member(address: str, number: int | None) -> str:
@@ -340,23 +427,27 @@ def reverse(
     currency: str = "",
     dry_run: bool = False,
 ) -> None:
-    """Reverse a cash deposit of the last 7 days, as a teller or treasurer; a treasurer must approve.
+    """Reverse a counter receipt of the last 7 days, as a teller or treasurer; a second officer approves.
 
     Args:
-        ref: Receipt number or slip number of the deposit.
+        ref: Receipt number or slip number of the deposit, withdrawal or transfer.
         reason: What was wrong. The member reads it, and it stays on the ledger, so write no names.
-        teller: Contact or address of the teller who took the deposit. Default: you.
+        teller: Contact or address of the teller who issued the receipt. Default: you.
         by: Which kind of number it is; needed only if it could be either.
         currency: Currency symbol. Default: the co-op's currency.
         dry_run: Show what would happen, without signing or sending anything.
     """
     actor = open_actor()
     asset, digits = actor.words.find_asset(currency), normalise(ref)
-    found = _fetch_receipts(actor, teller, asset.number, slip=ref) if ref and by != "receipt" else []
+    found = (
+        _fetch_receipts(actor, teller, asset.number, all_kinds=True, slip=ref)
+        if ref and by != "receipt"
+        else []
+    )
     if by != "slip" and digits.isascii() and digits.isdigit() and 0 < int(digits) < 1 << 32:
         found += [
             one
-            for one in _fetch_receipts(actor, teller, asset.number, receipt=int(digits))
+            for one in _fetch_receipts(actor, teller, asset.number, all_kinds=True, receipt=int(digits))
             if one not in found
         ]
     if not found:
@@ -369,7 +460,8 @@ def reverse(
         raise _refuse(why, _("add --by receipt or --by slip"))
     texts = [teller or actor.account, asset.symbol, str(found[0]["receipt"]), reason]
     said = tr("Reverse {deposit}", deposit=_describe_receipt(actor, found[0], asset.number))
-    act_and_show([("teller.reverse", texts)], dry_run=dry_run, said=said)
+    effects = describe_reversal(actor, find_teller(actor, teller), asset.number, found[0]["receipt"])
+    act_and_show([("teller.reverse", texts)], dry_run=dry_run, said="\n".join([said, *effects]))
 
 
 def list_claims(*, currency: str = "") -> None:

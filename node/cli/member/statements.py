@@ -21,6 +21,7 @@ from node.client.verify.epochs import parse_hex
 from node.client.verify.statements import (
     PAGE_ROWS,
     ProvenStatement,
+    add_value_day,
     fetch_remarks,
     fetch_statement,
     open_pages,
@@ -196,7 +197,9 @@ def _fetch_newest(
     rows = ask_page(first=first, limit=last - first + 1, **_name_ends(days))["rows"] if first <= last else []
     postings = [
         replace(
-            decode_posting(account, row["sequence"], parse_hex(row["raw"], JOURNAL_ROW_BYTES_MAX)),
+            add_value_day(
+                decode_posting(account, row["sequence"], parse_hex(row["raw"], JOURNAL_ROW_BYTES_MAX)), row
+            ),
             memo=parse_hex(row["memoRaw"], MEMO_BYTES_MAX),
             is_reversal=row["isReversal"],
             receipt_id=parse_hex(row["receipt"] or "0x", 32),
@@ -282,6 +285,8 @@ def _format_rows(postings: list[Posting], place: ExportContext, labels: dict[int
         when = f"{place.day(posting.time)} {place.clock(posting.time)[:5]}"
         amount = ("+" if posting.signed >= 0 else "") + format_amount(posting.signed, decimals)
         what = labels.get(posting.sequence) or _describe_what(posting, place)
+        if posting.value_day:
+            what += tr(", ") + tr("value date {day}", day=place.value_date(posting))
         rows.append((when, amount, what, format_amount(posting.balance, decimals), memo))
     return line_up(rows, right=(1, 3))
 
@@ -322,4 +327,5 @@ def _row_json(posting: Posting, place: ExportContext) -> dict[str, Any]:
         "party": name_other_party(posting, place),
         "description": describe(posting, place),
         "memo": describe_memo(posting, place),
+        "valueDate": place.value_date(posting),
     }

@@ -14,7 +14,7 @@ from node.cli.member.charges import read_withdrawal
 from node.cli.member.devices import find_page
 from node.cli.member.kyc import open_register
 from node.cli.member.member_session import session, tr
-from node.cli.member.till_warnings import warn_of_counts
+from node.cli.member.till_warnings import numbers_debits, warn_of_counts
 from node.cli.member.withdrawals import read_addition, read_request
 from node.cli.member.witnesses import check_signers, describe_waiting, sign_or_pass_on, sign_with_witnesses
 from node.cli.member.workflows import TerminalSender
@@ -217,7 +217,7 @@ def pay(
     minor, asset = parse_typed_amount(session.client(), amount, currency or None)
     shown = format_amount(minor, asset.decimals, asset.symbol)
     session.terminal.note(tr("The member pays {minor} to {who}.", minor=shown, who=who))
-    _serve([["assets.transfer", who, asset.symbol, amount, memo]], member, witness, dry_run)
+    _serve([["assets.transfer", who, asset.symbol, amount, memo]], member, witness, dry_run, asset.number)
 
 
 @desk_app.command(name="withdraw")
@@ -244,8 +244,9 @@ def cash(
     sender = TerminalSender(dry_run=dry_run)
     actor, letter = sender.actor, _prompt_letter(sender, member)
     cash_out = read_withdrawal(actor.words, letter.account, actor.account, currency, amount, ref)
-    warn_of_counts(actor, actor.words.find_asset(currency).number, [actor.account])
-    _complete(sender, letter, witness, teller.prepare_withdrawal(sender.account, letter, cash_out))
+    asset = actor.words.find_asset(currency).number
+    warn_of_counts(actor, asset, [actor.account])
+    _complete(sender, letter, witness, teller.prepare_withdrawal(sender.account, letter, cash_out), asset)
 
 
 @desk_app.command(name="add-destination")
@@ -504,16 +505,26 @@ def _prompt_letter(sender: TerminalSender, member: int | None) -> ActivationLett
     return letter
 
 
-def _serve(texts: list[list[str]], member: int | None, witness: Witnesses, dry_run: bool) -> None:
+def _serve(
+    texts: list[list[str]], member: int | None, witness: Witnesses, dry_run: bool, asset: int = 0
+) -> None:
     sender = TerminalSender(dry_run=dry_run)
     letter = _prompt_letter(sender, member)
     calls = [_parse_call(sender.actor.words, letter, *call) for call in texts]
-    _complete(sender, letter, witness, teller.prepare_calls(sender.account, letter, calls))
+    _complete(sender, letter, witness, teller.prepare_calls(sender.account, letter, calls), asset)
 
 
-def _complete(sender: TerminalSender, letter: ActivationLetter, witness: Witnesses, tx: Transaction) -> None:
-    """Describe a transaction of the counter, have everybody sign it, and print the slip."""
+def _complete(
+    sender: TerminalSender, letter: ActivationLetter, witness: Witnesses, tx: Transaction, asset: int = 0
+) -> None:
+    """Describe a transaction of the counter, have everybody sign it, and print the slip.
+
+    Args:
+        asset: of a withdrawal or transfer, which gets a receipt number.
+    """
     actor = sender.actor
+    if asset and numbers_debits(actor, asset):
+        tx = teller.add_receipt(sender.account, letter, tx, asset)
     if sender.dry_run:
         return _show_unsimulated(actor, tx)
     session.terminal.note("\n".join(describe_calls(tx, actor.words)))

@@ -25,6 +25,12 @@ def fetch_counter(actor: Actor, asset: int) -> dict[str, Any]:
         return {"tills": [], "pending": []}
 
 
+def numbers_debits(actor: Actor, asset: int) -> bool:
+    """Return whether the user has a till whose withdrawals and transfers get receipt numbers."""
+    counter = fetch_counter(actor, asset)
+    return bool(counter.get("till") and counter.get("numbersDebits"))
+
+
 def list_till_requests(actor: Actor, asset: int, tellers: Collection[str]) -> list[dict[str, Any]]:
     """List what waits for some tills."""
     tills = [till for till in fetch_counter(actor, asset)["tills"] if till["teller"] in tellers]

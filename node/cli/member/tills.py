@@ -29,7 +29,7 @@ def count(amount: str, /, *, teller: str = "", currency: str = "", dry_run: bool
     words, asset = actor.words, actor.words.find_asset(currency)
     counted, till = (
         parse_amount(amount, asset.decimals, asset.symbol, may_be_zero=True),
-        _find_teller(actor, teller),
+        find_teller(actor, teller),
     )
     day = actor.client.call("teller_getDay", officer=actor.account, teller=till, asset=asset.number)
     books = int(day["closing"]) + int(day["difference"])
@@ -91,7 +91,7 @@ def show_day(day: str = "", /, *, teller: str = "", currency: str = "") -> None:
         currency: Currency symbol. Default: the co-op's currency.
     """
     actor = open_actor()
-    asset, till = actor.words.find_asset(currency), _find_teller(actor, teller)
+    asset, till = actor.words.find_asset(currency), find_teller(actor, teller)
     today = format_day(compute_day(actor.words.now, actor.genesis.utc_offset_seconds))
     asked = {"day": parse_date(day, datetime.date.fromisoformat(today)).isoformat()} if day else {}
     shown = actor.client.call(
@@ -107,7 +107,8 @@ def show_day(day: str = "", /, *, teller: str = "", currency: str = "") -> None:
     session.terminal.show(shown, "\n".join([title, *_format_day(shown, asset.decimals), *waiting]))
 
 
-def _find_teller(actor: Actor, teller: str) -> str:
+def find_teller(actor: Actor, teller: str) -> str:
+    """Return the address of a teller who is named, or else the user's own."""
     return session.home.format_address(session.home.find_address(teller)) if teller else actor.account
 
 

@@ -55,6 +55,7 @@ def format_journal(
             f"  index: {move.index}",
             f"  code: {move.code}",
             *([f"  reference: {quote(format_ref(move.ref))}"] if move.ref else []),
+            *([f"  value_date: {place.value_date(move)}"] if move.value_day else []),
             _leg(names[move.debit], move.amount, move.debit, place),
             _leg(names[move.credit], -move.amount, move.credit, place),
             "",

@@ -88,7 +88,8 @@ def _add_entry(parent: ET.Element, posting: Posting, asset: Asset, place: Export
     _add_amount(entry, posting.signed, asset)
     add(entry, "Sts/Cd", "BOOK")
     add(entry, "BookgDt/DtTm", place.timestamp(posting.time))
-    add(entry, "ValDt/DtTm", place.timestamp(posting.time))
+    valued = place.begin_of(posting.value_day) if posting.value_day else posting.time
+    add(entry, "ValDt/DtTm", place.timestamp(valued))
     add(entry, "AcctSvcrRef", f"{posting.height}.{posting.index}.{posting.sequence}")
     add(entry, "BkTxCd/Prtry/Cd", str(posting.code))
     details = add(entry, "NtryDtls/TxDtls")

@@ -44,6 +44,8 @@ def format_account(export: AccountExport, place: ExportContext) -> str:
         entry = add(entries, "STMTTRN")
         add(entry, "TRNTYPE", "CREDIT" if posting.signed >= 0 else "DEBIT")
         add(entry, "DTPOSTED", _format_time(posting.time, place))
+        if posting.value_day:
+            add(entry, "DTAVAIL", _format_time(place.begin_of(posting.value_day), place))
         add(entry, "TRNAMT", format_amount(posting.signed, asset.decimals))
         add(entry, "FITID", str(posting.sequence))
         add(entry, "NAME", clean_text(name_other_party(posting, place), 32))

@@ -1,4 +1,4 @@
-"""Add details from receipts to postings: a payment's memo, and the reversal of a loan payment."""
+"""Add to postings what their rows lack: a payment's memo, the reversal of a loan payment, a value date."""
 
 from collections import defaultdict, deque
 from collections.abc import Callable, Iterable, Iterator
@@ -14,6 +14,8 @@ from protocol.codec import Value
 from protocol.contracts.assets.payments import Transferred
 from protocol.contracts.ledger.chart import PostingCode
 from protocol.contracts.lending.events import Reversed
+from protocol.contracts.treasury.value_dates import find_value_day
+from protocol.vm.view import View
 
 SHORTENED_RECEIPTS_KEPT: Final = 32
 
@@ -49,6 +51,12 @@ def add_remarks(
         )
         receipt = find_receipt(height, index) if may_say_more else None
         yield from together if receipt is None else _read_receipt(together, receipt)
+
+
+def add_value_days(postings: Iterable[Posting], view: View) -> list[Posting]:
+    """Return postings with the value dates that a state keeps beside the journal."""
+    days = ((one, find_value_day(view, one.account, one.sequence)) for one in postings)
+    return [one if day is None else replace(one, value_day=day) for one, day in days]
 
 
 def _read_receipt(postings: list[Posting], receipt: Receipt) -> Iterator[Posting]:

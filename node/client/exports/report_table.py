@@ -82,6 +82,7 @@ _OF_ACCOUNT: Final = (
         party=_("party", "column of a statement or journal"),
     ),
     *_WORDS,
+    *make_columns(value_date=_("value date", "column of a statement or journal")),
 )
 _OF_JOURNAL: Final = (
     *_PLACE,
@@ -116,6 +117,7 @@ def tabulate_account(export: AccountExport, place: ExportContext) -> Table:
             Figure(p.signed, asset.decimals),
             name_other_party(p, place),
             *_explain(p, place),
+            datetime.date.fromisoformat(place.value_date(p)),
         )
         for p in export.postings
     )

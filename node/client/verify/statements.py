@@ -6,7 +6,7 @@ amounts stands. A receipt proves a memo: a node can keep one back, but neither c
 """
 
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any, Final
 
@@ -30,6 +30,7 @@ from protocol.errors import Code, Rejected
 from protocol.light import verify_receipt, verify_state
 from protocol.merkle.proof import PAGE_BYTES_MAX, SIBLINGS_BYTES, ListProof, StateProof
 from protocol.merkle.salts import is_private
+from protocol.money import SECONDS_PER_DAY
 from protocol.params import JOURNAL_ROW_BYTES_MAX, STATE_VALUE_BYTES_MAX
 
 PAGE_ROWS: Final = 200
@@ -45,6 +46,7 @@ class ProvenStatement:
         account: The ledger key of the account.
         asset: The symbol and the decimal places of its currency.
         postings: The entries, oldest first. Each has its `time`, its `signed` amount and the `balance`.
+            Its `value_day` is as the gateway claims.
         header: The header of the block.
         signers: The operators who certified the block.
         receipt_ids: By height and index, the receipts that have a memo, as the gateway claims.
@@ -118,13 +120,20 @@ def fetch_statement(
         rows += more
     del rows[record.sequence :]
     raws = [parse_hex(str(row["raw"]), JOURNAL_ROW_BYTES_MAX) for row in rows]
-    postings = check_statement(account, raws, record)
+    postings = tuple(map(add_value_day, check_statement(account, raws, record), rows))
     receipt_ids = {
         (posting.height, posting.index): str(row["receipt"])
         for posting, row in zip(postings, rows, strict=True)
         if row.get("receipt")
     }
     return ProvenStatement(account, asset, postings, header, signers, receipt_ids)
+
+
+def add_value_day(posting: Posting, row: Mapping[str, Any]) -> Posting:
+    """Return a posting with the value date that a gateway's row claims, unless that is impossible."""
+    day = row.get("valueDay")
+    is_possible = type(day) is int and 0 < day * SECONDS_PER_DAY <= posting.time
+    return replace(posting, value_day=day) if is_possible else posting
 
 
 def _check_asset(proof: dict[str, Any] | None, account: bytes, epochs: EpochChain) -> Asset:

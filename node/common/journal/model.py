@@ -79,6 +79,10 @@ class ExportContext:
         """Return the co-op's calendar day of a time."""
         return format_day(compute_day(time, self.utc_offset_seconds))
 
+    def value_date(self, posting: Posting) -> str:
+        """Write the day from which a posting counts."""
+        return format_day(posting.value_day) if posting.value_day else self.day(posting.time)
+
     def clock(self, time: int) -> str:
         """Return the co-op's time of day."""
         seconds = (time + self.utc_offset_seconds) % SECONDS_PER_DAY

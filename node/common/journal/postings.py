@@ -38,6 +38,7 @@ class Posting:
         index: of the transaction in its block; from `JOB_INDEX_FIRST` on, of the run of a job.
         balance: of the account after it.
         receipt_id: of the receipt from which `memo` or `is_reversal` is known (`remarks.py`).
+        value_day: from which it counts, if that is before the day of posting. The row itself does not say.
     """
 
     account: bytes
@@ -54,6 +55,7 @@ class Posting:
     memo: bytes = b""
     is_reversal: bool = False
     receipt_id: bytes = b""
+    value_day: int | None = None
 
     @property
     def debit(self) -> bytes:

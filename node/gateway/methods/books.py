@@ -16,7 +16,7 @@ import msgspec
 
 from node.client.exports.descriptions import describe, describe_memo
 from node.client.exports.formats import FORMS
-from node.client.exports.remarks import add_remarks, shorten_receipt
+from node.client.exports.remarks import add_remarks, add_value_days, shorten_receipt
 from node.client.json_values import parse_network_address, to_hex
 from node.common.i18n.message import Translator, _
 from node.common.journal.model import AccountExport, Asset, Days, ExportContext, format_ref
@@ -86,7 +86,7 @@ class RowForm(Form):
 
     `memo` is `memoRaw` as text. They and `isReversal` are read from a receipt, which alone proves them;
     `receipt` is its id, nil for a row without either. `label` is the description with details that this node
-    has looked up.
+    has looked up. A row that counts from before its `date` has a `valueDay`, which is the node's word.
     """
 
     sequence: int
@@ -107,6 +107,7 @@ class RowForm(Form):
     is_reversal: bool
     receipt: str | None
     label: str = ""
+    value_day: int | None = None
 
 
 class RecordProof(Form):
@@ -290,7 +291,7 @@ def parse_day(text: str) -> datetime.date:
 
 
 def _add_remarks(call: Call, rows: list[tuple[Posting, bytes]]) -> list[Posting]:
-    """Return postings with their memos; a page may begin amid the payments of one transaction."""
+    """Return postings with memos and value dates; a page may begin amid the payments of one transaction."""
     if not rows:
         return []
     first, postings = rows[0][0], [posting for posting, _ in rows]
@@ -302,9 +303,9 @@ def _add_remarks(call: Call, rows: list[tuple[Posting, bytes]]) -> list[Posting]
         step *= 2
     postings = [posting for posting in postings if posting.height >= first.height]
     with call.store.peek() as peek:
-        return list(add_remarks(postings, lambda *place: shorten_receipt(read_receipt(peek, *place))))[
-            -len(rows) :
-        ]
+        postings = list(add_remarks(postings, lambda *place: shorten_receipt(read_receipt(peek, *place))))
+    with call.view() as view:
+        return add_value_days(postings[-len(rows) :], view)
 
 
 def _filter_provable(call: Call, postings: list[Posting]) -> Iterator[Posting]:
@@ -370,6 +371,7 @@ def _row_form(posting: Posting, raw: bytes, place: ExportContext, label: str) ->
         posting.is_reversal,
         to_hex(posting.receipt_id) if posting.receipt_id else None,
         label,
+        posting.value_day,
     )
 
 

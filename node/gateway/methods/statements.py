@@ -134,8 +134,8 @@ def find_holder(view: View, member: int, asset: int) -> Holder:
 
 
 def show_reference(call: Call, books: Books, posting: Posting) -> tuple[ReceiptRef | None, str]:
-    """Return the receipt of a cash deposit, or else the reference of a cash posting."""
-    if (found := books.find_receipt(posting)) is not None:
+    """Return the receipt of a posting, or else the reference of a cash posting."""
+    if (found := books.find_receipt(posting) or books.find_debit(posting)) is not None:
         return ReceiptRef(call.name(found.teller), found.receipt), ""
     money_classes = (Chart.CASH, Chart.BANK, Chart.IN_TRANSIT)
     is_cash = posting.code in DEPOSIT_CODES or class_of(posting.contra) in money_classes

@@ -7,6 +7,7 @@ from typing import Annotated, Any, Final, Literal
 import msgspec
 
 from node.backoffice.controls.queue import is_overseer
+from node.backoffice.counter.receipts import find_kind
 from node.backoffice.loan_standing import open_loan
 from node.client.json_values import parse_network_address
 from node.common.i18n.message import _
@@ -30,7 +31,7 @@ from protocol.contracts.member_claims import count_claim
 from protocol.contracts.members.records import find_by_account, find_member
 from protocol.contracts.savings import records as savings
 from protocol.contracts.shares.records import CLASSES
-from protocol.contracts.teller.records import DEBTORS, ID, REVERSALS, SPLITS
+from protocol.contracts.teller.records import DEBTORS, ID, REVERSALS, SPLITS, find_debit, get_value_day
 from protocol.contracts.tills import is_cashier
 from protocol.contracts.treasury.records import TREASURER
 from protocol.contracts.versions import get_versions
@@ -39,7 +40,7 @@ from protocol.types import Address
 from protocol.vm.view import View
 
 PAGE_ITEMS: Final = 200
-_TARGETS: Final = {
+TARGET_NAMES: Final = {
     Target.LOAN: "loan",
     Target.SAVINGS: "savings",
     Target.SHARES: "shares",
@@ -67,6 +68,7 @@ class ReceiptsParams(Params):
     slip: Annotated[str, msgspec.Meta(min_length=1, max_length=64)] | None = None
     receipt: Number | None = None
     after: Annotated[int, msgspec.Meta(ge=0, lt=1 << 32)] = 0
+    all_kinds: bool = False
 
 
 class ClaimsParams(Params):
@@ -111,7 +113,10 @@ class DepositMove(Form):
 
 
 class TillReceipt(Form):
-    """A cash deposit, which is pending, credited, refunded or reversed. `reason` is that of its reversal."""
+    """A receipt, which is pending, credited, refunded or reversed. `reason` is that of its reversal.
+
+    Its `kind` is deposit, withdrawal or transfer. `valueDay` is the day of a paper slip, or else `day`.
+    """
 
     receipt: int
     member: str
@@ -123,6 +128,8 @@ class TillReceipt(Form):
     hold: int
     moves: list[DepositMove]
     reason: str | None
+    kind: str
+    value_day: int
 
 
 class TillReceipts(Form):
@@ -203,6 +210,8 @@ async def list_receipts(call: Call, params: ReceiptsParams) -> TillReceipts:
         if officer != teller and not checks_tills(view, officer):
             raise RpcFailure("rpc.not_yours", method="teller_listReceipts")
         numbers = [number for number in _select(call, view, teller, params) if number > params.after]
+        if not params.all_kinds:
+            numbers = [n for n in numbers if find_debit(view, ReceiptId(teller, params.asset, n)) is None]
         page = [_show(call, view, ReceiptId(teller, params.asset, n)) for n in numbers[:PAGE_ITEMS]]
     return TillReceipts(page, page[-1].receipt if len(numbers) > PAGE_ITEMS else None)
 
@@ -233,8 +242,12 @@ def _show(call: Call, view: View, receipt: ReceiptId) -> TillReceipt:
         member=call.name(row.member),
         member_number=find_by_account(view, row.member),
         state=ReceiptState.words()[row.state],
-        moves=[DepositMove.of(one, target=_TARGETS[one.target]) for one in (split.moves if split else ())],
+        moves=[
+            DepositMove.of(one, target=TARGET_NAMES[one.target]) for one in (split.moves if split else ())
+        ],
         reason=reversal and reversal.reason,
+        kind=find_kind(view, receipt),
+        value_day=get_value_day(view, receipt, row),
     )
 
 
@@ -293,6 +306,7 @@ METHODS: tuple[Method[Any], ...] = (
             "day": "only the receipts of this day, in the co-op's calendar",
             "slip": "only the receipt with this slip number, in any case",
             "receipt": "only the receipt with this number",
+            "allKinds": "also the receipts of withdrawals and transfers",
         },
     ),
     Method(

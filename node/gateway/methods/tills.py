@@ -5,6 +5,7 @@ from collections import Counter
 from collections.abc import Iterator
 from typing import Any, Final
 
+from node.backoffice.counter.till_day import classify_receipt, join_reversals
 from node.backoffice.reminders.reminder import Reminder, SharedReminder, StateAtTime
 from node.client.exports.descriptions import describe
 from node.client.json_values import parse_network_address
@@ -15,6 +16,7 @@ from node.gateway.dispatch import Method
 from node.gateway.method_access import Access, Log
 from node.gateway.methods.books import Day, StatementParams, load_period
 from node.gateway.methods.param_types import AddressParam, Number, Params
+from node.gateway.methods.statements import open_books
 from node.gateway.methods.teller import checks_tills
 from node.gateway.permissions import owners
 from node.gateway.permissions.callers import find_viewer
@@ -95,10 +97,13 @@ async def get_day(call: Call, params: TillDayParams) -> TillDay:
         shortages = get_account(view, shortage_key(teller, params.asset))
     moves = [posting for posting in till.postings if posting.code not in _DIFFERENCES]
     amounts, entries = Counter[tuple[bool, str]](), Counter[tuple[bool, str]]()
-    for posting in moves:
-        kind = (posting.is_credit, describe(posting, place))
+    for posting in join_reversals(moves):
+        with call.view() as view:
+            heading = classify_receipt(open_books(call, view), posting)
+        kind = (posting.is_credit, describe(posting, place) if heading is None else place.tr(heading))
         amounts[kind] += posting.signed
         entries[kind] += 1
+        await call.work.turn()
     closing = till.opening + sum(amounts.values())
     return TillDay(
         day=day,

@@ -19,19 +19,17 @@ from protocol.contracts.assets import cash
 from protocol.contracts.assets.errors import AssetsError, DepositError
 from protocol.contracts.assets.receipts import (
     BY_SLIP,
-    RECEIPT_COUNTERS,
     RECEIPTS,
     Receipt,
-    ReceiptCounter,
     ReceiptId,
     ReceiptNumber,
     ReceiptState,
     Slip,
-    count_receipts,
     find_pending,
     fold_slip,
     get_receipt,
     list_indexed,
+    take_number,
 )
 from protocol.contracts.assets.records import (
     CASHIERS,
@@ -94,7 +92,7 @@ class CashRefunded(EventRecord):
 
 @dataclasses.dataclass(frozen=True, slots=True)
 class Deposit:
-    """Cash that a teller has in hand for an account."""
+    """Cash that a teller has in hand for an account. It `is_counted` if a second officer has confirmed it."""
 
     teller: Address
     member: Address
@@ -102,6 +100,7 @@ class Deposit:
     amount: int
     slip: bytes
     is_split: bool = False
+    is_counted: bool = False
 
 
 # --- methods
@@ -254,15 +253,14 @@ def receive(ctx: Context, deposit: Deposit, must_wait: bool) -> tuple[ReceiptId,
     teller, member, asset, amount = deposit.teller, deposit.member, deposit.asset, deposit.amount
     asset_row, limits = get_issuing(view, asset), get_cashier(view, teller, asset)
     if deposit.slip:
-        _use_slip(ctx, teller, deposit.slip)
+        use_slip(ctx, teller, deposit.slip)
     cash.use_daily_limit(ctx, teller, asset, limits, amount)
     till, current = account_key(teller, Chart.CASH, asset), account_key(member, Chart.FREE_BALANCE, asset)
     cash.check_float(cash.compute_float(view, till), limits.float_limit, amount)
     cash.add_issued(view, asset, asset_row, amount)
     auth.open_account(view, member)
     open_account(view, current)
-    receipt = ReceiptId(teller, asset, count_receipts(view, teller, asset) + 1)
-    RECEIPT_COUNTERS.put(view, RECEIPT_COUNTERS.key(teller, asset), ReceiptCounter(receipt.receipt))
+    receipt = take_number(view, teller, asset)
     row = Receipt(
         member,
         amount,
@@ -275,7 +273,7 @@ def receive(ctx: Context, deposit: Deposit, must_wait: bool) -> tuple[ReceiptId,
     )
     ref = compute_ref(receipt, row)
     ctx.emit(ReceiptIssued(teller, receipt.receipt))
-    if must_wait or amount > limits.four_eyes_limit:
+    if must_wait or (amount > limits.four_eyes_limit and not deposit.is_counted):
         open_account(view, pending_key(asset))
         post(view, ctx.environment, till, pending_key(asset), amount, PostingCode.CASH_PENDING, ref)
         hold = holds.hold(ctx.enter(ID), pending_key(asset), current, amount, 0, PostingCode.CASH_IN, ref)
@@ -290,7 +288,7 @@ def receive(ctx: Context, deposit: Deposit, must_wait: bool) -> tuple[ReceiptId,
     return receipt, row
 
 
-def _use_slip(ctx: Context, teller: Address, slip: bytes) -> None:
+def use_slip(ctx: Context, teller: Address, slip: bytes) -> None:
     """Refuse a slip number that the teller has used in any case, and report one that another teller has."""
     view, folded = ctx.view, fold_slip(slip)
     if any(list_indexed(view, BY_SLIP, folded, teller)):

@@ -2,6 +2,7 @@
 
 Every deposit is posted to its till when the cash is received, also one that waits for a second count. So the
 journal of the till's account (class 1020) has all cash of a day, and `list_receipts` says whose it was.
+The contract `teller` numbers withdrawals and transfers in the same series, and marks them in its `DEBITS`.
 """
 
 from bisect import bisect_left
@@ -103,6 +104,13 @@ def count_receipts(view: View, teller: Address, asset: int) -> int:
     """Return the number of a till's newest receipt, or 0."""
     row = RECEIPT_COUNTERS.get(view, RECEIPT_COUNTERS.key(teller, asset))
     return 0 if row is None else row.receipts
+
+
+def take_number(view: View, teller: Address, asset: int) -> ReceiptId:
+    """Use the next number of a till. The caller stores its receipt."""
+    receipt = ReceiptId(teller, asset, count_receipts(view, teller, asset) + 1)
+    RECEIPT_COUNTERS.put(view, RECEIPT_COUNTERS.key(teller, asset), ReceiptCounter(receipt.receipt))
+    return receipt
 
 
 def get_receipt(view: View, receipt: ReceiptId) -> Receipt:

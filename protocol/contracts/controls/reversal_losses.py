@@ -8,6 +8,7 @@ from protocol.contracts.acts import Act, DutyKind, Step
 from protocol.contracts.assets.receipts import ReceiptId, get_receipt
 from protocol.contracts.controls.gate import judge
 from protocol.contracts.controls_rules import ControlsRules
+from protocol.contracts.teller.reversals import list_parties
 from protocol.types import Address
 from protocol.vm.context import Context
 
@@ -17,8 +18,8 @@ def count_spent_part(
 ) -> None:
     """Judge what a reversal could not take back, which is known only after it has run."""
     if owed and ctx.actor is not None and ControlsRules.of(ctx).imprest_limits:
-        member = get_receipt(ctx.view, ReceiptId(teller, asset, receipt)).member
-        parties = (member,) if teller in (ctx.actor, member) else (member, teller)
+        found = ReceiptId(teller, asset, receipt)
+        parties = list_parties(ctx, found, get_receipt(ctx.view, found))
         refusal = judge(ctx, ctx.actor, Act(DutyKind.CASH_BANKED, parties, owed, asset, least_step=Step.TWO))
         if refusal is not None:
             raise refusal

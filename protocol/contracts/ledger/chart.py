@@ -161,6 +161,8 @@ class PostingCode(Choice):
     CASH_REVERSED: Final = 3402
     SAVINGS_REVERSED: Final = 3404
     CLAIM_WRITTEN_OFF: Final = 3406
+    WITHDRAWAL_REVERSED: Final = 3420
+    TRANSFER_REVERSED: Final = 3422
 
     NOMINEE_PAID: Final = 3502
     NOMINEE_HELD: Final = 3504

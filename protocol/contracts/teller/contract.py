@@ -3,9 +3,9 @@
 from dataclasses import replace
 from typing import Final
 
-from protocol.contracts.teller import claims, deposits, reversals
-from protocol.contracts.teller.errors import TellerError
-from protocol.contracts.teller.records import DEBTORS, ID, REVERSALS, SPLITS
+from protocol.contracts.teller import claims, debits, deposits, paper, reversals
+from protocol.contracts.teller.errors import ReceiptError, TellerError
+from protocol.contracts.teller.records import DEBITS, DEBTORS, ID, PAPER_RECEIPTS, REVERSALS, SPLITS
 from protocol.vm.contract import Contract
 from protocol.vm.events import event_types
 
@@ -26,4 +26,13 @@ VERSION_2: Final = replace(
     CONTRACT,
     version=2,
     oldest_pin=1,
+    tables=(*CONTRACT.tables, DEBITS, PAPER_RECEIPTS),
+    methods=(
+        *CONTRACT.methods,
+        debits.issue_receipt,
+        paper.enter_paper_deposit,
+        paper.enter_paper_withdrawal,
+    ),
+    events=(*CONTRACT.events, *event_types(paper.PaperReceiptEntered)),
+    errors=(*CONTRACT.errors, *ReceiptError.types()),
 )

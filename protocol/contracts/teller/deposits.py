@@ -25,10 +25,12 @@ from protocol.contracts.assets.receipts import (
 from protocol.contracts.assets.records import ID as ASSETS_ID
 from protocol.contracts.assets.records import get_cashier
 from protocol.contracts.assets.rules import AssetsRules
+from protocol.contracts.ledger.chart import PostingCode
 from protocol.contracts.lending.rules import LendingRules
 from protocol.contracts.members.records import find_by_account, get_by_account
 from protocol.contracts.teller.errors import TellerError
 from protocol.contracts.teller.records import ID, SPLITS, Split
+from protocol.contracts.treasury import cut_off
 from protocol.money import check_amount
 from protocol.params import PAUSE_EXIT_SECONDS_MAX
 from protocol.types import Address
@@ -85,9 +87,10 @@ def deposit(
     return _take(ctx, cash, parts, must_wait=False)
 
 
-def _take(ctx: Context, cash: Deposit, parts: tuple[Part, ...], must_wait: bool) -> int:
+def check_deposit(ctx: Context, cash: Deposit, parts: tuple[Part, ...]) -> None:
+    """Check that a teller takes cash for a member, and that the parts fit both."""
     view = ctx.view
-    _check_running(ctx, assets.cash_in)
+    check_running(ctx, assets.cash_in)
     get_cashier(view, cash.teller, cash.asset)  # first, so that nobody else learns anything about the member
     member, _ = get_by_account(view, cash.member)
     named = check_amount(sum([part.amount for part in parts]))
@@ -96,11 +99,15 @@ def _take(ctx: Context, cash: Deposit, parts: tuple[Part, ...], must_wait: bool)
     for part in parts:
         if not is_target(view, member, cash.asset, part):
             fail(TellerError.TARGET, "teller.target", Target.words()[part.target], part.number)
+
+
+def _take(ctx: Context, cash: Deposit, parts: tuple[Part, ...], must_wait: bool) -> int:
+    check_deposit(ctx, cash, parts)
     receipt, row = assets.receive(ctx, cash, must_wait)
     if not row.hold:
-        _allocate(ctx, receipt, row, parts)
+        allocate_receipt(ctx, receipt, row, parts, row.day)
     elif parts:
-        SPLITS.put(view, receipt.key_in(SPLITS), Split(parts, ()))
+        SPLITS.put(ctx.view, receipt.key_in(SPLITS), Split(parts, ()))
     return row.hold
 
 
@@ -125,26 +132,42 @@ def confirm(ctx: Context, hold: HoldId) -> Amount:
     view, receipt = ctx.view, find_pending(ctx.view, hold)
     if receipt is None:
         fail(DepositError.NOT_PENDING, "assets.pending", None, hold)
-    _check_running(ctx, assets.confirm_cash)
+    check_running(ctx, assets.confirm_cash)
+    first = len(view.journal)
     row, split = assets.credit_pending(ctx, receipt), SPLITS.get(view, receipt.key_in(SPLITS))
+    cut_off.date_legs(ctx, first, row.day, PostingCode.CASH_IN)
+    note_closed_year(ctx, row.member, receipt.asset, row.amount, row.day)
     if (
         find_by_account(view, row.member) is not None
     ):  # `assets.cash_in` also serves those who are not members
-        _allocate(ctx, receipt, row, () if split is None else split.parts)
+        allocate_receipt(ctx, receipt, row, () if split is None else split.parts, row.day)
     return row.amount
 
 
-def _allocate(ctx: Context, receipt: ReceiptId, row: Receipt, parts: tuple[Part, ...]) -> None:
-    moves = allocate(ctx, row.member, receipt.asset, row.amount, parts, row.day)
+def allocate_receipt(
+    ctx: Context, receipt: ReceiptId, row: Receipt, parts: tuple[Part, ...], day: int
+) -> None:
+    """Allocate a credited deposit as of a day, and keep where it went."""
+    moves = allocate(ctx, row.member, receipt.asset, row.amount, parts, day)
     if parts or any(move.target != Target.CURRENT_ACCOUNT for move in moves):
         SPLITS.put(ctx.view, receipt.key_in(SPLITS), Split(parts, moves))
         for move in moves:
             ctx.emit(Allocated(move.target, move.number, receipt.asset, move.amount))
 
 
-def _check_running(ctx: Context, plain: DeclaredMethod[..., Any]) -> None:
+def note_closed_year(ctx: Context, account: Address, asset: int, amount: int, day: int) -> None:
+    """Report a receipt that the books count from today, because the year of its day is closed."""
+    if cut_off.is_backdated(ctx, day):
+        cut_off.note_if_closed(ctx, day, asset, amount, find_by_account(ctx.view, account) or 0)
+
+
+def check_running(ctx: Context, plain: DeclaredMethod[..., Any]) -> None:
     """Check that the rules below are new enough, and that the plain method for the same job is not paused."""
-    registry = ctx.registry
-    if not AssetsRules.of(registry).receipts or not LendingRules.of(ctx).early_money_waits:
-        fail(TellerError.OLD_RULES, "teller.versions")
+    check_versions(ctx)
     check_not_paused(ctx, ASSETS_ID, plain)
+
+
+def check_versions(ctx: Context) -> None:
+    """Check that the contracts below are new enough: OLD_RULES."""
+    if not AssetsRules.of(ctx).receipts or not LendingRules.of(ctx).early_money_waits:
+        fail(TellerError.OLD_RULES, "teller.versions")

@@ -66,6 +66,15 @@ def deposit_and_reverse(history):
         history.call("teller.reverse", by=teller, teller=teller, asset=1, receipt=receipt)
 
 
+def forge_paper_receipts(history):
+    """Make room in the till at a stranger's expense, and fill it with a deposit that nobody has brought."""
+    teller, payee, victim = history.teller(), history.payee(), history.pick(*history.victims)
+    terms = {"teller": teller, "asset": 1, "amount": history.amount(), "day": history.today - 31}
+    history.call("teller.enter_paper_withdrawal", member=victim, savings_account=0, **terms)
+    history.call("teller.enter_paper_deposit", member=payee, parts=(), **terms)
+    history.sweep(payee)
+
+
 def fill_the_till(history):
     terms = {"asset": 1, "amount": history.amount()}
     teller, other = history.teller(), history.pick(*history.tellers)
@@ -219,4 +228,5 @@ SCHEMES = (
     *(deposit_and_bank, deposit_and_count_short, deposit_and_reverse, fill_the_till, use_codes, borrow),
     *(forge_statement, reassign, post_as_connector, pay_out_and_report_failure, book_or_pay, invent_members),
     waive_penalties,
+    forge_paper_receipts,
 )

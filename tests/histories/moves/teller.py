@@ -13,13 +13,16 @@ from protocol.contracts.lending import events as lending
 from protocol.contracts.lending.records import LOANS
 from protocol.contracts.member_claims import count_claim
 from protocol.contracts.savings.records import ACCOUNTS
-from protocol.contracts.teller.records import DEBTORS, SPLITS
+from protocol.contracts.teller.records import DEBITS, DEBTORS, PAPER_RECEIPTS, SPLITS
 from protocol.contracts.teller.reversals import Reversed
 from tests.histories.declare import Moves
 from tests.protocol.founded import DAY
 from tests.protocol.ledger_world import person
 
 moves = Moves("teller", weight=2)
+moves.leave_out(
+    "issue_receipt", reason="it ends a transaction of several calls; paper withdrawals run its code"
+)
 
 _RECEIVED = (PostingCode.CASH_IN, PostingCode.CASH_PENDING)
 _UNDONE = {PostingCode.CASH_REFUNDED: ReceiptState.REFUNDED, PostingCode.CASH_REVERSED: ReceiptState.REVERSED}
@@ -39,6 +42,11 @@ def _sum_till_journals(world):
     return sums
 
 
+def _list_deposits(world):
+    debits = world.rows(DEBITS)
+    return [(key, row) for key, row in world.rows(RECEIPTS).items() if key not in debits]
+
+
 @moves.invariant
 def check_cash_never_drops_out_of_the_books(world):
     """Receipts have no gaps, each is in its till's journal, and class 2180 holds exactly the pending ones."""
@@ -50,7 +58,7 @@ def check_cash_never_drops_out_of_the_books(world):
     )
     counts = {till: row.receipts for till, row in world.rows(RECEIPT_COUNTERS).items()}
     assert list(receipts) == [(*till, n) for till, count in counts.items() for n in range(1, count + 1)]
-    for (teller, asset, _), row in receipts.items():
+    for (teller, asset, _), row in _list_deposits(world):
         received[teller, asset] += row.amount
         pending[asset] += row.amount if row.state == ReceiptState.PENDING else 0
         assert not row.hold or get_hold(world.view, row.hold).is_pending == (
@@ -81,7 +89,7 @@ def check_no_correction_is_applied_twice(world):
     payments = [(one.loan, one.event) for one in lending.Reversed.find_all(events)]
     assert len(set(undone)) == len(undone) and len(set(payments)) == len(payments)
     expected = Counter()
-    for (teller, asset, _), row in world.rows(RECEIPTS).items():
+    for (teller, asset, _), row in _list_deposits(world):
         if row.state in _UNDONE.values():
             expected[teller, asset, row.state] += row.amount
     assert {
@@ -131,6 +139,23 @@ def deposit(history):
 def _count_available(history, member):
     """Return all of a current account now and then, so that a reversal leaves a claim."""
     return history.coop.ask("assets", "balance", member, 1).available if history.chance(0.4) else 1
+
+
+@moves.add("enter_paper_deposit", "enter_paper_withdrawal", weight=3)
+def enter_paper_receipts(history):
+    """Enter a member's deposit and withdrawal after an outage, and sometimes reverse either."""
+    teller, member = _pick_teller(history), history.member()
+    parts = _draw_parts(history, member)
+    terms = {"teller": teller, "asset": 1, "member": member, "day": history.today - history.pick(0, 2, 2, 31)}
+    amount = sum(part[2] for part in parts) or history.amount()
+    history.call("teller.enter_paper_deposit", amount=amount, parts=parts, **terms)
+    source = history.pick(0, *[number for target, number, _ in parts if target == Target.SAVINGS])
+    history.call("teller.enter_paper_withdrawal", amount=amount // 4 or 1, savings_account=source, **terms)
+    yield history.pick(0, DAY, 3 * DAY)
+    if history.chance(0.5) and (
+        found := history.pick_row(PAPER_RECEIPTS, teller, where=lambda row: row.member == member)
+    ):
+        history.call("teller.reverse", by=teller, receipt=found[-2], **terms)
 
 
 @moves.add("write_off")

@@ -7,7 +7,8 @@ import msgspec
 from node.backoffice.controls.open_requests import Notice, NoticeKind, is_reversal_filed, list_about_tills
 from node.backoffice.counter.accounts import Holder, count_cash
 from node.backoffice.counter.journal import Books
-from node.backoffice.counter.receipts import Slip, read_deposit, read_transaction
+from node.backoffice.counter.receipts import Slip, find_kind, read_deposit, read_transaction
+from node.backoffice.counter.till_day import join_reversals
 from node.backoffice.counter.transactions import OTHER, Target, Transaction
 from node.backoffice.reminders.cash import list_second_counters
 from node.client.exports.descriptions import describe_memo
@@ -44,7 +45,14 @@ from protocol.contracts.assets.rules import AssetsRules
 from protocol.contracts.ledger.accounts import account_key
 from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.members.records import find_by_account
-from protocol.contracts.teller.records import REVERSAL_DAYS_MAX, REVERSALS
+from protocol.contracts.teller.records import (
+    PAPER_DAYS_MAX,
+    REVERSAL_DAYS_MAX,
+    REVERSALS,
+    find_debit,
+    get_value_day,
+)
+from protocol.contracts.teller.rules import TellerRules
 from protocol.types import Address
 from protocol.vm.view import View
 
@@ -122,6 +130,8 @@ class Counter(Form):
     """The counter as an officer sees it. `pending` is for tellers and those who check tills.
 
     `canCount` and `canSplit` say whether the co-op has adopted the rules for counts and for split deposits.
+    `numbersDebits` says whether withdrawals and transfers get receipts. A paper receipt may be
+    `paperDays` old; 0: the co-op has not adopted them.
     """
 
     till: OwnTill | None
@@ -132,15 +142,24 @@ class Counter(Form):
     can_count: bool
     can_split: bool
     gives_second_count: bool
+    numbers_debits: bool
+    paper_days: int
 
 
 class DepositState(ReceiptRef):
-    """A deposit, which is pending, credited, refunded or reversed. `reason` is that of its reversal."""
+    """A receipt, which is pending, credited, refunded or reversed. `reason` is that of its reversal.
+
+    Its `kind` is deposit, withdrawal or transfer, and a line has the last two as its `debit`. A paper receipt
+    of an earlier day has a `valueDay`.
+    """
 
     state: str
     slip: str
     reason: str | None
     can_reverse: bool
+    kind: str
+    amount: str
+    value_day: int | None
 
 
 class TillEntry(Form):
@@ -156,13 +175,18 @@ class TillEntry(Form):
     member: int | None
     deposit: DepositState | None
     reference: str
+    debit: DepositState | None
 
 
 class TillEntries(Form):
-    """Entries of a day, newest first. `leftOut` counts the older ones that did not fit."""
+    """Entries of a day, newest first. `leftOut` counts the older ones that did not fit.
+
+    `transfers` have receipts of the same series, and move no cash.
+    """
 
     items: list[TillEntry]
     left_out: int
+    transfers: list[TillEntry]
 
 
 class AccountAmount(Form):
@@ -192,6 +216,7 @@ class TransactionLine(Form):
     member: int | None
     deposit: DepositState | None
     reference: str
+    debit: DepositState | None
 
 
 class CounterReceipt(Form):
@@ -239,6 +264,8 @@ async def get_counter(call: Call, params: CounterParams) -> Counter:
             can_count=AssetsRules.after(view).till_counts,
             can_split=can_split(view),
             gives_second_count=officer in list_second_counters(view, asset),
+            numbers_debits=can_split(view) and TellerRules.after(view).numbered_debits,
+            paper_days=PAPER_DAYS_MAX if can_split(view) and TellerRules.after(view).paper_receipts else 0,
         )
 
 
@@ -268,8 +295,31 @@ async def list_entries(call: Call, params: EntriesParams) -> TillEntries:
         books, till = open_books(call, view), account_key(teller, Chart.CASH, params.asset)
         first, end = books.find_day(till, day), books.find_day(till, day + 1)
         postings = books.load(till, max(first, end - ENTRIES_MAX), end - 1)
-    items = await call.work.collect(_show_entry(call, posting) for posting in reversed(postings))
-    return TillEntries(items, end - first - len(postings))
+        numbers = receipts.list_receipts(view, teller, params.asset, day)[-ENTRIES_MAX:]
+    items = await call.work.collect(_show_entry(call, posting) for posting in join_reversals(postings))
+    transfers = await call.work.collect(
+        _show_transfer(call, ReceiptId(teller, params.asset, n)) for n in numbers
+    )
+    return TillEntries(items[::-1], end - first - len(postings), [one for one in transfers[::-1] if one])
+
+
+def _show_transfer(call: Call, receipt: ReceiptId) -> TillEntry | None:
+    with call.view() as view:
+        debit = find_debit(view, receipt)
+        if debit is None or debit.is_withdrawal or debit.height <= call.store.base():
+            return None
+        return TillEntry.of(
+            debit,
+            time=call.time_ms_of(debit.height) // 1_000,
+            label="",
+            amount=0,
+            balance=0,
+            party=call.name(debit.member),
+            member=find_by_account(view, debit.member),
+            deposit=None,
+            debit=_show_state(call, view, receipt),
+            reference="",
+        )
 
 
 def _show_entry(call: Call, posting: Posting) -> TillEntry:
@@ -288,7 +338,8 @@ def _show_entry(call: Call, posting: Posting) -> TillEntry:
             amount=posting.signed,
             party=party and call.name(party),
             member=find_by_account(view, party) if party and is_members else None,
-            deposit=found and _show_deposit(call, view, found),
+            deposit=found and _show_state(call, view, found),
+            debit=_show_debit(call, books, posting),
             reference=show_reference(call, books, posting)[1],
         )
 
@@ -301,8 +352,9 @@ def open_context(call: Call) -> ExportContext:
     )
 
 
-def _show_deposit(call: Call, view: View, receipt: ReceiptId) -> DepositState:
+def _show_state(call: Call, view: View, receipt: ReceiptId) -> DepositState:
     row, reversal = receipts.get_receipt(view, receipt), REVERSALS.get(view, receipt.key_in(REVERSALS))
+    value_day = get_value_day(view, receipt, row)
     is_recent = find_today(call) - row.changed <= REVERSAL_DAYS_MAX
     return DepositState(
         call.name(receipt.teller),
@@ -314,7 +366,15 @@ def _show_deposit(call: Call, view: View, receipt: ReceiptId) -> DepositState:
         and is_recent
         and can_split(view)
         and not is_reversal_filed(view, receipt, row.member),
+        find_kind(view, receipt),
+        str(row.amount),
+        value_day if value_day < row.day else None,
     )
+
+
+def _show_debit(call: Call, books: Books, posting: Posting) -> DepositState | None:
+    found = books.find_debit(posting)
+    return None if found is None else _show_state(call, books.view, found)
 
 
 def _list_amounts(amounts: dict[Target, int]) -> list[AccountAmount]:
@@ -333,7 +393,8 @@ def show_line(call: Call, books: Books, line: Transaction) -> TransactionLine:
         amount=line.amount,
         parts=_list_amounts(line.parts),
         member=find_other_member(books.view, posting),
-        deposit=found and _show_deposit(call, books.view, found),
+        deposit=found and _show_state(call, books.view, found),
+        debit=_show_debit(call, books, posting),
         reference="" if found else show_reference(call, books, posting)[1],
     )
 
@@ -344,12 +405,12 @@ async def get_deposit_receipt(call: Call, params: DepositParams) -> CounterRecei
     with call.view() as view:
         books, holder = open_books(call, view), find_holder(view, params.member, params.asset)
         row = receipts.RECEIPTS.get(view, receipt.key)
-        if row is None or row.member != holder.account:
+        if row is None or row.member != holder.account or find_debit(view, receipt):
             raise _no_receipt()
         slip = read_deposit(books, holder, receipt)
         if slip is None:
             raise RpcFailure("chain.pruned", asked=0, oldest=call.store.base() + 1)
-        deposit = _show_deposit(call, view, receipt)
+        deposit = _show_state(call, view, receipt)
         return _show_slip(call, books, holder, slip, receipt.teller, row.amount, deposit)
 
 
@@ -361,6 +422,9 @@ async def get_receipt_at(call: Call, params: PlaceParams) -> CounterReceipt:
         if slip is None:
             raise _no_receipt()
         first = slip.lines[0]
+        if issued := books.find_debit(first.posting):
+            amount = receipts.get_receipt(view, issued).amount
+            return _show_slip(call, books, holder, slip, issued.teller, amount, None)
         teller = _find_teller(call, holder, first.posting)
         return _show_slip(call, books, holder, slip, teller, abs(first.amount), None)
 

@@ -31,7 +31,7 @@ def test_every_posting_code_and_class_has_its_words() -> None:
     ("contract", "contra_class", "came", "english", "chinese"),
     [
         ("lending", 1110, True, "loan 2 paid out", "发放 2 号贷款"),
-        ("lending", 1110, False, "loan 2 paid back", "归还 2 号贷款"),
+        ("lending", 1110, False, "loan 2: principal paid", "归还 2 号贷款本金"),
         ("lending", 1120, False, "loan 2: interest paid", "2 号贷款：付利息"),
         ("lending", 2040, False, "loan 2 paid back in advance", "提前归还 2 号贷款"),
         ("rosca", 2040, False, "set aside in contract 3106", "按 3106 号规则交存"),

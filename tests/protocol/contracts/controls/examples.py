@@ -146,6 +146,8 @@ def list_examples(coop, made, who):
         "surplus.note": ("hours", 2026, ((number[member], 1),)),
         "teller.confirm": (made.hold,),
         "teller.deposit": (who, coop.members[24], 1, share, b"", ()),
+        "teller.enter_paper_deposit": (who, coop.members[24], 1, share, b"P1", (), coop.today),
+        "teller.enter_paper_withdrawal": (who, coop.members[24], 1, 1, b"P2", 0, coop.today),
         "teller.reverse": (teller, 1, 2, "the wrong member"),
         "shares.approve_transfer": (number[made.lost], 1, 1, number[coop.members[20]]),
         "shares.decline_transfer": (number[made.lost], 1),

@@ -109,6 +109,7 @@ WITHOUT_EXAMPLE = {
     "lending.call_in": "the loan officer acts on a margin call that the contract has found",
     "members.admit": "a director confirms an applicant who meets the rules, which only producers ask for",
     "members.reactivate": "it needs a dormant account; test_dormancy.py tries it with one teller",
+    "teller.issue_receipt": "it moves nothing, and only numbers what a member has signed for",
     "sched.retry": "the scheduler runs a job as its owner wrote it",
     "bank.assign": "it needs a linked account; the tests of bank try it with each officer alone",
     "bank.import_statement": "as bank.assign",

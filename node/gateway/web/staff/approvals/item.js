@@ -20,6 +20,7 @@ import { loadConsequences } from '../products/dismissal.js';
 import { describeAmounts, isAdoption, loadAmounts } from '../products/amounts.js';
 import { mayOpen } from '../screens.js';
 import { loadTillWarnings } from '../till/requests.js';
+import { loadReversal } from '../till/reversal.js';
 import { actionButtons, decisionBanner } from './actions.js';
 import { amountOf, describeItem, isCount, kindOf, listMainCalls, originOf, subjectOf, titleOf } from './wording.js';
 
@@ -44,6 +45,7 @@ export async function loadItem(name) {
     loadLoan(item),
     changing,
     loadTillWarnings(item.number, open),
+    ...open.filter((one) => one.name === 'teller.reverse').map((one) => loadReversal(one.values)),
     loadConsequences(open),
   ]);
   const amounts = !item.decision && listMainCalls(item).some(isAdoption) && (await loadAmounts());

@@ -27,6 +27,7 @@ const RESULT = 1;
  *
  * @typedef {object} Options
  * @property {boolean} [paysCash] the last call requests cash, which the teller pays at once
+ * @property {any[]} [byTeller] the teller's own calls, which come last
  * @property {any} [nonce] of the member's ordered lane
  * @property {string[]} [witnesses]
  */
@@ -38,10 +39,11 @@ const RESULT = 1;
  * @param {Options} options
  * @returns {[Uint8Array, any[], any[]]}
  */
-function build({ file, key, sign, unrevealed }, calls, { paysCash = false, nonce = null, witnesses = [] }) {
+function build({ file, key, sign, unrevealed }, calls, options) {
+  const { paysCash = false, byTeller = [], nonce = null, witnesses = [] } = options;
   const isTellersGas = witnesses.length > 0 && !nonce;
   const plain = encodeBody({
-    calls: paysCash ? [...calls, ['assets.confirm_cash']] : calls,
+    calls: [...calls, ...(paysCash ? [['assets.confirm_cash']] : []), ...byTeller],
     actor: file.address,
     others: [me.address, ...witnesses],
     nonce,
@@ -50,7 +52,8 @@ function build({ file, key, sign, unrevealed }, calls, { paysCash = false, nonce
   });
   const [fields, { actors }] = [decode(plain), decodeBody(plain)];
   const [member, teller, [, steps]] = [actors.indexOf(file.address), actors.indexOf(me.address), fields[8]];
-  if (paysCash) steps.at(-1).splice(2, 2, teller, [[RESULT, steps.length - 2]]);
+  for (const step of steps.slice(calls.length)) step[2] = teller;
+  if (paysCash) steps[calls.length][3] = [[RESULT, calls.length - 1]];
   if (isTellersGas) fields[3] = teller; // among several tellers, the one who pays the gas has the desk
   const body = encode(fields);
   return [body, [[member, key, 0, sign(sha256(signedContent(body)))]], unrevealed ? [[member, unrevealed]] : []];

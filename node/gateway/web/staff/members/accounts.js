@@ -7,8 +7,8 @@ import { accountName } from '../../statement/document.js';
 import { badge, panel } from '../parts.js';
 import { person } from '../people.js';
 import { mayOpen } from '../screens.js';
-import { reverseButton } from '../till/pending.js';
 import { describeLine, numberOf, reprintButton, stateBadge } from '../till/receipts.js';
+import { reverseButton } from '../till/reversal.js';
 import { holds } from '../user.js';
 import { personOf } from './profile.js';
 
@@ -122,9 +122,10 @@ function describeTime(time) {
 function transactionLine(line, file) {
   const { kind, deposit } = line;
   const isDeposit = kind === 'deposit' && Boolean(deposit);
-  const state = isDeposit && stateBadge(deposit);
   const hasReceipt =
     isDeposit || kind === 'withdrawal' || kind === 'transfer' || (line.member && BigInt(line.amount) < 0n);
+  const issued = hasReceipt && (deposit ?? line.debit);
+  const state = stateBadge(issued);
   const sign = kind !== 'transfer' && BigInt(line.amount) > 0n ? '+' : '';
   return h(
     'tr',
@@ -135,10 +136,7 @@ function transactionLine(line, file) {
     h(
       'td.actions-cell',
       hasReceipt && holds('cashier', 'desk') && reprintButton(file.member, line, isDeposit),
-      isDeposit &&
-        deposit.canReverse &&
-        holds('cashier', 'treasurer') &&
-        reverseButton(deposit, line.amount, personOf(file)),
+      reverseButton(issued, personOf(file)),
     ),
   );
 }

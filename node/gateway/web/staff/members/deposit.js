@@ -5,20 +5,23 @@ import { readText } from '../../calls.js';
 import { utf8 } from '../../codec.js';
 import { attempt, clearDraft, draft, write } from '../../controls.js';
 import { h } from '../../dom.js';
-import { t } from '../../i18n.js';
+import { dateOfDay, t } from '../../i18n.js';
 import { me, visit } from '../../me.js';
 import { amount, parseAmount, price, symbol, total } from '../../money.js';
 import { facts } from '../../parts.js';
-import { accountName, receiptNumber } from '../../statement/document.js';
+import { runLater } from '../../pending.js';
+import { call } from '../../rpc.js';
+import { accountName, isoDay, receiptNumber } from '../../statement/document.js';
 import { banner, keyHint } from '../parts.js';
 import { SLIP_BYTES_MAX } from '../till/moves.js';
 import { issueReceipt, listEvents } from '../till/receipts.js';
+import { paperSwitch, slipDayField } from './paper.js';
 import { identity, subjectOf } from './profile.js';
 
 /** In the order of the contract's targets, which it counts from 1. */
 const TARGETS = ['loan', 'savings', 'shares', 'current', 'claim', 'charges'];
+const PREVIEW_DELAY_MS = 150;
 
-const least = (a, b) => (a < b ? a : b);
 const typed = (name) => (draft[name] ?? '').trim();
 
 function listTargets({ loans, accounts }) {
@@ -41,10 +44,10 @@ function checkSlip(isNeeded) {
   return isNeeded && !typed('slip') && t('needed');
 }
 
-/** What was typed, with the amounts that the ledger will give to due loans unless the teller has typed others. */
-function readForm(file, { till, canSplit }) {
+/** What was typed. Where the cash goes is the ledger's decision, which `fetchPreview` asks for. */
+function readForm(file, counter) {
   const cash = parseAmount(typed('cash')) ?? 0n;
-  const rows = (canSplit ? listTargets(file) : []).map((one) => {
+  const rows = (counter.canSplit ? listTargets(file) : []).map((one) => {
     const value = typed(one.field) ? parseAmount(typed(one.field)) : 0n;
     return {
       ...one,
@@ -53,65 +56,79 @@ function readForm(file, { till, canSplit }) {
       wrong: value === null && t('members.deposit.badPart'),
     };
   });
-  const claim = canSplit ? least(cash, BigInt(file.owed)) : 0n;
-  let rest = cash - claim - total(rows.map((one) => one.value));
-  for (const row of rows)
-    if (row.kind === 'loan' && !row.isTyped && rest > 0n) rest -= row.value = least(rest, BigInt(row.due));
+  const rest = cash - total(rows.map((one) => one.value));
+  const dayField = slipDayField(counter);
+  const day = draft.isPaper ? dayField.read(typed('slipDay')) : null;
   const wrong = {
-    cash: checkCash(cash, till),
+    cash: checkCash(cash, counter.till),
     rest: cash > 0n && rest < 0n && t('members.deposit.overCash', { sum: amount(-rest) }),
-    slip: checkSlip(!canSplit),
+    slip: checkSlip(!counter.canSplit || draft.isPaper),
+    slipDay: draft.isPaper && !day && dayField.wrong,
   };
-  return {
-    cash,
-    rows,
-    claim,
-    rest,
-    wrong,
-    isRight: ![...Object.values(wrong), ...rows.map((one) => one.wrong)].some(Boolean),
-  };
+  const isRight = ![...Object.values(wrong), ...rows.map((one) => one.wrong)].some(Boolean);
+  return { cash, rows, rest, day, wrong, isRight };
 }
 
-// Cash that no part names pays what is due, also on the day of a later second count. So loans are named only if
-// the teller has changed one of them, and the rest is then named too.
+// Cash that no part names pays what is due, also on the day of a later second count. Once the teller has changed a
+// loan's amount, the rest is named too.
 function listParts({ rows, rest }) {
   const namesLoans = rows.some((one) => one.kind === 'loan' && one.isTyped);
-  const named = rows.filter((one) => one.kind !== 'loan' || namesLoans);
-  return [...named, { kind: 'current', number: 0, value: namesLoans ? rest : 0n }]
+  return [...rows, { kind: 'current', number: 0, value: namesLoans ? rest : 0n }]
     .filter((one) => one.value > 0n)
-    .map((one) => [TARGETS.indexOf(one.kind) + 1, one.number, one.value]);
+    .map((one) => ({ target: one.kind, number: one.number, amount: String(one.value) }));
 }
 
-/** Where the cash goes: as the ledger has just tried it, or for a pending deposit as its call names it. */
-function describeSplit(receipt, { rows, claim }, { amount: cash, parts = [] }) {
-  const find = (kind, number) =>
-    rows.find((one) => one.kind === kind && one.number === Number(number)) ?? { kind, number };
-  const tried = listEvents(receipt, 'allocated').map((one) => ({
-    ...find(TARGETS[one.target - 1], one.number),
-    value: one.amount,
-  }));
-  const named = parts.map(([target, number, value]) => ({ ...find(TARGETS[target - 1], number), value }));
-  const due = rows.some((one) => one.kind === 'loan' && one.isTyped) ? [] : rows.filter((one) => one.kind === 'loan');
-  const placed = [{ kind: 'claim', value: claim }, ...due, ...named];
-  const planned = [...placed, { kind: 'current', value: BigInt(cash) - total(placed.map((one) => one.value)) }];
-  const isPending = listEvents(receipt, 'cashWaits').length > 0;
-  const moves = tried.length ? tried : isPending ? planned : [{ kind: 'current', value: cash }];
-  return facts(...moves.filter((one) => BigInt(one.value) > 0n).map((one) => [accountName(one), amount(one.value)]));
+const makeQuestion = ({ member }, read) => ({
+  officer: me.address,
+  member,
+  asset: me.asset,
+  amount: String(read.cash),
+  parts: listParts(read),
+  day: read.day && isoDay(read.day),
+});
+
+const fetchPreview = (file, read) => call('staff_previewDeposit', makeQuestion(file, read));
+
+/** The moves of the newest preview. Another is fetched soon after the form or the member's debts have changed. */
+function followPreview(file, read) {
+  if (read.wrong.cash || read.wrong.rest) return [];
+  const asked = JSON.stringify([makeQuestion(file, read), file.loans, file.owed]);
+  if (draft.asked !== asked) {
+    draft.asked = asked;
+    const keep = (moves) => draft.asked === asked && write('moves', moves);
+    const renew = async () => keep((await fetchPreview(file, read).catch(() => null))?.moves);
+    runLater('deposit', renew, PREVIEW_DELAY_MS);
+  }
+  return draft.moves ?? [];
 }
 
-async function review(file, { canSplit }, read) {
-  const slip = typed('slip').normalize('NFC');
-  const terms = { member: parseAddress(file.address), asset: me.asset, amount: read.cash };
-  const calls = [
-    canSplit
-      ? ['teller.deposit', { ...terms, slip: utf8(slip), parts: listParts(read) }]
-      : ['assets.cash_in', { ...terms, ref: utf8(slip) }],
+function describePreview({ moves, repeats }, { rows }) {
+  const name = ({ target: kind, number }) =>
+    accountName(rows.find((one) => one.kind === kind && one.number === number) ?? { kind, number });
+  const numbers = repeats.map(receiptNumber).join(t('staff.comma'));
+  return [
+    moves.length > 0 && facts(...moves.map((one) => [name(one), amount(one.amount)])),
+    numbers && banner('warn', t('members.deposit.repeated', { numbers }), t('members.deposit.slipNote')),
   ];
-  const { receipt } = await trial(calls);
+}
+
+function makeCall(file, { canSplit }, read, slip) {
+  const terms = { member: parseAddress(file.address), asset: me.asset, amount: read.cash };
+  if (!canSplit) return ['assets.cash_in', { ...terms, ref: slip }];
+  const parts = listParts(read).map((one) => [TARGETS.indexOf(one.target) + 1, one.number, BigInt(one.amount)]);
+  if (read.day) return ['teller.enter_paper_deposit', { ...terms, slip, parts, day: read.day }];
+  return ['teller.deposit', { ...terms, slip, parts }];
+}
+
+async function review(file, counter, read) {
+  const slip = typed('slip').normalize('NFC');
+  const calls = [makeCall(file, counter, read, utf8(slip))];
+  const [{ receipt }, preview] = await Promise.all([trial(calls), fetchPreview(file, read)]);
   const has = (event) => listEvents(receipt, event).length > 0;
   const say = ({ values }, { isDone }) => {
     const signedSlip = readText(values.slip ?? values.ref);
     const gaps = { sum: price(values.amount, values.asset), who: subjectOf(file, values), slip: signedSlip };
+    if (values.day && !isDone) return t('members.paper.deposit', { ...gaps, day: dateOfDay(values.day) });
     return t(`members.deposit.${isDone ? 'done' : signedSlip ? 'withSlip' : 'effect'}`, gaps);
   };
   const finish = (posted) =>
@@ -122,9 +139,9 @@ async function review(file, { canSplit }, read) {
     });
   await act(calls, {
     say,
-    more: ([{ values }]) => [
+    more: () => [
       identity(file),
-      describeSplit(receipt, read, values),
+      describePreview(preview, read),
       has('cashWaits') && banner('warn', t('till.state.pending'), t('secondCashier')),
       has('slipUsedElsewhere') &&
         banner('warn', t('members.deposit.slipUsed', { slip }), t('members.deposit.slipNote')),
@@ -156,13 +173,23 @@ function loanNote({ kind, value, due, payoff, daysLate }) {
   return h('small.bad', t('members.deposit.stillDue', { sum: amount(BigInt(due) - value) }));
 }
 
-function splitTable({ rows, claim, rest }, wrong) {
+function splitTable(read, moves, wrong) {
+  const moved = (kind, number = 0) =>
+    total(moves.filter((one) => one.target === kind && (!number || one.number === number)).map((one) => one.amount));
+  const rows = read.rows.map((row) => (row.isTyped ? row : { ...row, value: moved(row.kind, row.number) }));
+  // When the teller changes one loan's amount, the other loans keep those that are shown.
+  const change = (row, text) => {
+    for (const one of rows)
+      if (row.kind === 'loan' && one.kind === 'loan' && one.value) draft[one.field] ??= amount(one.value);
+    write(row.field, text);
+  };
   const fixed = (label, value) =>
     h('tr', h('th.soft', { scope: 'row' }, label), h('td.num.fixed', h('b', amount(value))));
   const line = (row) => {
     const value = row.isTyped ? draft[row.field] : row.value ? amount(row.value) : '';
     const isWrong = draft.isChecked && (row.wrong || (row.isTyped && row.value > 0n && wrong.rest));
     const described = isWrong && `wrong-${row.wrong ? row.field : 'rest'}`;
+    const oninput = ({ target }) => change(row, target.value);
     return h(
       'tr',
       h(
@@ -171,7 +198,7 @@ function splitTable({ rows, claim, rest }, wrong) {
         h('label', { for: `field-${row.field}` }, accountName(row)),
         mistake(row.field, draft.isChecked && row.wrong) || loanNote(row),
       ),
-      h('td.num', entry(row.field, isWrong, { value, inputmode: 'decimal', 'aria-describedby': described })),
+      h('td.num', entry(row.field, isWrong, { value, oninput, inputmode: 'decimal', 'aria-describedby': described })),
     );
   };
   return [
@@ -183,9 +210,10 @@ function splitTable({ rows, claim, rest }, wrong) {
       ),
       h(
         'tbody',
-        claim > 0n && fixed(t('statement.claim'), claim),
+        moved('claim') > 0n && fixed(t('statement.claim'), moved('claim')),
         rows.map(line),
-        fixed(t('members.deposit.rest'), rest),
+        moved('charges') > 0n && fixed(t('statement.charges'), moved('charges')),
+        fixed(t('members.deposit.rest'), moves.length ? moved('current') : read.rest),
       ),
     ),
     mistake('rest', wrong.rest),
@@ -215,7 +243,8 @@ export function depositForm(file, counter) {
   };
   const field = (name, label, props) =>
     h('label.field', h('span', label), entry(name, wrong[name], props), mistake(name, wrong[name]));
-  const isLarge = read.cash > BigInt(till.fourEyesLimit) && !wrong.cash;
+  const isLarge = read.cash > BigInt(till.fourEyesLimit) && !wrong.cash && !draft.isPaper;
+  const prints = canSplit && !draft.isPaper;
   const next = receiptNumber({ teller: me.address, receipt: till.receipts + 1 });
   return h(
     'form.deposit',
@@ -225,14 +254,16 @@ export function depositForm(file, counter) {
       inputmode: 'decimal',
       onkeydown: onCashKey,
     }),
-    canSplit && splitTable(read, wrong),
+    canSplit && splitTable(read, followPreview(file, read), wrong),
     isLarge &&
       banner('warn', t('members.deposit.above', { sum: amount(till.fourEyesLimit) }), t('members.deposit.aboveNote')),
-    h('div.slip', field('slip', t(canSplit ? 'members.deposit.slipIfAny' : 'till.receipt.slip'))),
+    h('div.slip', field('slip', t(prints ? 'members.deposit.slipIfAny' : 'till.receipt.slip'))),
+    draft.isPaper && field('slipDay', t('members.paper.day'), { type: 'date' }),
     h(
       'div.foot',
       h('button.main', { disabled: visit.isAway || visit.isHalted }, t('members.deposit.review'), keyHint('Enter')),
-      canSplit && h('p.soft.small.centred', t('members.deposit.prints', { number: next })),
+      prints && h('p.soft.small.centred', t('members.deposit.prints', { number: next })),
+      paperSwitch(counter),
     ),
   );
 }

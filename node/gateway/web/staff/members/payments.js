@@ -1,10 +1,12 @@
 // Withdrawals and transfers. Money leaves an account only with the member's signature: by phone, or by letter.
+import { act } from '../../act.js';
 import { parseAddress } from '../../address.js';
+import { readText } from '../../calls.js';
 import { hex, random, utf8 } from '../../codec.js';
 import { Occasion } from '../../constants.js';
-import { clearDraft, draft, form, write } from '../../controls.js';
+import { clearDraft, draft, form, textField, write } from '../../controls.js';
 import { h } from '../../dom.js';
-import { t } from '../../i18n.js';
+import { dateOfDay, t } from '../../i18n.js';
 import { me } from '../../me.js';
 import { amount, price, symbol } from '../../money.js';
 import { hint } from '../../parts.js';
@@ -12,12 +14,13 @@ import { Refused, ask } from '../../rpc.js';
 import { accountName } from '../../statement/document.js';
 import { banner } from '../parts.js';
 import { memberPicker, pickedMember } from '../people.js';
-import { limitedField } from '../till/moves.js';
+import { SLIP_BYTES_MAX, limitedField } from '../till/moves.js';
 import { pendingItem } from '../till/pending.js';
-import { issueReceipt } from '../till/receipts.js';
+import { issueReceipt, numberingCalls } from '../till/receipts.js';
 import { nameIn, saying } from '../till/saying.js';
 import { holds } from '../user.js';
 import { actByLetter, codeField } from './letters.js';
+import { paperSwitch, slipDayField } from './paper.js';
 import { identity, personOf } from './profile.js';
 
 const keyOf = ({ kind, number }) => `${kind}-${number}`;
@@ -112,7 +115,7 @@ const ending = ({ member }) => ({
   finish: ({ height, index }) => issueReceipt({ member, height, index }),
 });
 
-async function withdraw(file, source, { sum, code }) {
+async function withdraw(file, counter, source, { sum, code }) {
   const question = { on: Occasion.CASH_OUT, asset: me.asset, amount: String(sum), product: null };
   const { quote } = await ask({ 'quote?': ['charges_quote', question] });
   const charges = BigInt(quote?.total ?? 0);
@@ -132,7 +135,22 @@ async function withdraw(file, source, { sum, code }) {
   ];
   const more = () => hint(t('till.payOut.note'));
   const slip = { say: sayWithdrawal(file), ...ending(file), more, label: t('members.withdraw.post') };
-  await actByLetter(file, code, calls, slip, { paysCash: true });
+  await actByLetter(file, code, calls, slip, { paysCash: true, byTeller: numberingCalls(counter, file.address) });
+}
+
+function enterPaperWithdrawal(file, source, { sum, slip, slipDay }) {
+  const member = parseAddress(file.address);
+  const terms = { member, asset: me.asset, amount: sum, slip: utf8(slip), savingsAccount: source.number, day: slipDay };
+  const word = ({ values }, _, tense) =>
+    t(`members.paper.withdrawal.${tense}`, {
+      sum: price(values.amount, values.asset),
+      who: nameIn(values.member, personOf(file)),
+      account: nameAccount(file, values.savingsAccount ? 'savings' : 'current', values.savingsAccount),
+      slip: readText(values.slip),
+      day: dateOfDay(values.day),
+    });
+  const method = 'teller.enter_paper_withdrawal';
+  return act([[method, terms]], { say: saying({ method, word }), more: () => identity(file), ...ending(file) });
 }
 
 /**
@@ -143,18 +161,20 @@ export function withdrawalForm(file, counter) {
   const requests = file.pending.filter((one) => !one.isIn);
   if (requests.length) return requests.map((one) => pendingItem(one, counter, () => identity(file)));
   const byPhone = banner('plain', t('members.withPhone'), t('members.withdraw.byPhone'));
-  if (!holds('desk')) return [byPhone, hint(t('members.needsDesk'))];
+  if (!holds('desk') && !draft.isPaper) return [byPhone, hint(t('members.needsDesk')), paperSwitch(counter)];
   const [source, sourceField] = chooseSource(file);
   const [available, inTill] = [BigInt(source.available), BigInt(counter.till.balance)];
   const [most, tooMuch] = inTill < available ? [inTill, 'till.holdsOnly'] : [available, 'members.onlyAvailable'];
   const fields = [
     limitedField('sum', t('members.withdraw.cash', { symbol: symbol() }), most, tooMuch),
     sourceField,
-    codeField(),
-    hint(t('members.code.note')),
-    byPhone,
+    ...(draft.isPaper
+      ? [textField('slip', t('till.receipt.slip'), SLIP_BYTES_MAX, true), slipDayField(counter)]
+      : [codeField(), hint(t('members.code.note')), byPhone]),
   ];
-  return form(fields, t('members.withdraw.review'), (values) => withdraw(file, source, values));
+  const review = (values) =>
+    draft.isPaper ? enterPaperWithdrawal(file, source, values) : withdraw(file, counter, source, values);
+  return [form(fields, t('members.withdraw.review'), review), paperSwitch(counter)];
 }
 
 function listDestinations({ accounts, loans }, products, source) {
@@ -183,9 +203,10 @@ function payInto({ kind, number }, sum, payee) {
 
 /**
  * @param {any} file
+ * @param {any} counter the answer of staff_getCounter
  * @param {any[]} products the savings products that can be opened
  */
-export function transferForm(file, products) {
+export function transferForm(file, counter, products) {
   const byPhone = banner('plain', t('members.withPhone'), t('members.transfer.byPhone'));
   if (!holds('desk')) return [byPhone, hint(t('members.needsDesk'))];
   const [source, sourceField] = chooseSource(file);
@@ -198,7 +219,8 @@ export function transferForm(file, products) {
     const drawn = passesLien ? sum : sum + BigInt(source.underLien);
     const calls = [...drawOn(source, drawn), ...payInto(target, sum, payee)];
     const say = sayTransfer(file, calls.at(-1)[0], products, payee);
-    await actByLetter(file, code, calls, { say, ...ending(file), label: t('members.transfer.post') });
+    const slip = { say, ...ending(file), label: t('members.transfer.post') };
+    await actByLetter(file, code, calls, slip, { byTeller: numberingCalls(counter, file.address) });
   };
   const wrong = lacksPayee && (draft.isChecked || payee) && t('members.choosePayee');
   const fields = [

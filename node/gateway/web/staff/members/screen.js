@@ -77,7 +77,7 @@ function counterPanel({ file, counter, products, outside }) {
   const forms = {
     deposit: () => depositForm(file, counter),
     withdraw: () => withdrawalForm(file, counter),
-    transfer: () => transferForm(file, inCurrency(products ?? [])),
+    transfer: () => transferForm(file, counter, inCurrency(products ?? [])),
     payout: () => payoutForm(file, outside),
   };
   const paysOut = outside && inCurrency(outside.channels).length > 0;

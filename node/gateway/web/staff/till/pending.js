@@ -1,9 +1,7 @@
-// Cash that waits: deposits for their second count, and members' requests for cash. And the reversal of a deposit.
+// Cash that waits: deposits for their second count, and members' requests for cash.
 import { act } from '../../act.js';
-import { parseAddress } from '../../address.js';
 import { readText } from '../../calls.js';
-import { Limit } from '../../constants.js';
-import { askButton, signButton, textField } from '../../controls.js';
+import { signButton } from '../../controls.js';
 import { h } from '../../dom.js';
 import { t } from '../../i18n.js';
 import { me } from '../../me.js';
@@ -12,7 +10,7 @@ import { hint } from '../../parts.js';
 import { receiptNumber } from '../../statement/document.js';
 import { badge } from '../parts.js';
 import { person, personName, personText } from '../people.js';
-import { issueReceipt, reprintButton } from './receipts.js';
+import { issueReceipt, numberingCalls, reprintButton } from './receipts.js';
 import { saying } from './saying.js';
 
 const whose = ({ member, memberNumber }) => ({ address: member, member: memberNumber });
@@ -41,17 +39,20 @@ function depositButtons(one, { till, canSplit, givesSecondCount }, gaps) {
   ];
 }
 
-function withdrawalButtons({ hold, cashier, memberNumber }, { canCount }, gaps, identify) {
+function withdrawalButtons({ hold, cashier, member, memberNumber }, counter, gaps, identify) {
   if (cashier !== me.address) return null;
   const pay = () =>
-    act([['assets.confirm_cash', { hold }]], {
+    act([['assets.confirm_cash', { hold }], ...numberingCalls(counter, member)], {
       say: sayPending('assets.confirm_cash', 'till.payOut', hold, gaps),
       more: () => [identify?.(), hint(t('till.payOut.note'))],
       finish: memberNumber && (({ height, index }) => issueReceipt({ member: memberNumber, height, index })),
     });
   const cancel = () =>
     act([['assets.cancel_cash', { hold }]], { say: sayPending('assets.cancel_cash', 'till.cancel', hold, gaps) });
-  return [signButton(t('till.payOut'), pay, 'second'), canCount && signButton(t('cancelRequest'), cancel, 'link')];
+  return [
+    signButton(t('till.payOut'), pay, 'second'),
+    counter.canCount && signButton(t('cancelRequest'), cancel, 'link'),
+  ];
 }
 
 /**
@@ -76,29 +77,4 @@ export function pendingItem(one, counter, identify) {
     h('p.soft.small', note, one.isIn && [' ', t('secondCashier')]),
     h('div.buttons', one.isIn ? depositButtons(one, counter, gaps) : withdrawalButtons(one, counter, gaps, identify)),
   );
-}
-
-/**
- * The button that asks for the reversal of a deposit.
- * @param {{teller: string, receipt: number}} deposit
- * @param {string} paid its amount
- * @param {any} who its member, as people.js takes one
- */
-export function reverseButton(deposit, paid, who) {
-  const gaps = () => ({ number: receiptNumber(deposit), sum: price(paid), who: personText(who) });
-  const fields = () => [
-    h('p.effect', t('till.reverse.what', gaps())),
-    textField('reason', t('till.reverse.reason'), Limit.REVERSAL_REASON_BYTES, true),
-    hint(t('till.reverse.note')),
-  ];
-  const { teller, receipt } = deposit;
-  const word = ({ values }, _, tense) =>
-    values.teller === teller && values.receipt === receipt && values.asset === me.asset
-      ? t(`till.reverse.${tense}`, { ...gaps(), reason: values.reason })
-      : null;
-  const reverse = ({ reason }) =>
-    act([['teller.reverse', { teller: parseAddress(teller), asset: me.asset, receipt, reason }]], {
-      say: saying({ method: 'teller.reverse', word }),
-    });
-  return askButton(t('till.reverse'), fields, reverse, 'link');
 }

@@ -1,7 +1,8 @@
 // Receipts of the counter: what a transaction is called, and its printout on a roll of 80 mm or on A5.
+import { parseAddress } from '../../address.js';
 import { button, closeSheet, draft, write } from '../../controls.js';
 import { h } from '../../dom.js';
-import { date, spellAmount, t } from '../../i18n.js';
+import { date, dateOfDay, spellAmount, t } from '../../i18n.js';
 import { me } from '../../me.js';
 import { amount, currency, price } from '../../money.js';
 import { capitalised, facts } from '../../parts.js';
@@ -20,8 +21,23 @@ import { printDocument, receiptPaper } from '../print.js';
 export const listEvents = (receipt, name) =>
   receipt.events.filter(({ event }) => event === name).map(({ fields }) => fields);
 
-/** The number on a receipt. @param {{deposit?: any, reference?: string}} entry */
-export const numberOf = ({ deposit, reference }) => (deposit ? receiptNumber(deposit) : (reference ?? ''));
+/**
+ * The teller's call that gives a withdrawal or transfer the till's next number, where the co-op has adopted that.
+ * @param {any} counter the answer of staff_getCounter
+ * @param {string} member an address
+ */
+export const numberingCalls = (counter, member) =>
+  counter?.till && counter.numbersDebits
+    ? [['teller.issue_receipt', { teller: parseAddress(me.address), member: parseAddress(member), asset: me.asset }]]
+    : [];
+
+/** The number on a receipt. @param {{deposit?: any, debit?: any, reference?: string}} entry */
+export const numberOf = ({ deposit, debit, reference }) =>
+  deposit || debit ? receiptNumber(deposit ?? debit) : (reference ?? '');
+
+/** What the balance of an account or a loan is called. @param {any} one */
+export const balanceName = (one) =>
+  one.kind === 'loan' ? t('till.receipt.payoff', { loan: accountName(one) }) : accountName(one);
 
 /** A badge for a deposit that is not simply credited. @param {{state: string} | null} deposit */
 export const stateBadge = (deposit) =>
@@ -34,10 +50,11 @@ const nameParts = (parts, sign) =>
     .join(t('staff.comma'));
 
 /** One line of a member's transactions in words. @param {any} line */
-export function describeLine({ kind, parts, label, memo, member, amount: change, deposit }) {
+export function describeLine({ kind, parts, label, memo, member, amount: change, deposit, debit }) {
   const gaps = { to: nameParts(parts, 1n), from: nameParts(parts, -1n) };
-  if (kind === 'reversal' && deposit?.reason)
-    return t('till.line.reversalOf', { number: receiptNumber(deposit), reason: deposit.reason });
+  const issued = deposit ?? debit;
+  if (kind === 'reversal' && issued?.reason)
+    return t('till.line.reversalOf', { number: receiptNumber(issued), reason: issued.reason });
   if (kind !== 'other') return t(`till.line.${kind}`, gaps);
   const payment =
     member && t(BigInt(change) > 0n ? 'till.line.paidBy' : 'till.line.paidTo', { who: personText(member) });
@@ -70,17 +87,16 @@ function receiptBody(receipt) {
   const number = numberOf(deposit ? receipt : lines[0]);
   const { name } = findPerson(member);
   const inWords = spellAmount(receipt.amount, currency());
-  const balance = (one) => [
-    one.kind === 'loan' ? t('till.receipt.payoff', { loan: accountName(one) }) : accountName(one),
-    amount(one.amount),
-  ];
+  const balance = (one) => [balanceName(one), amount(one.amount)];
+  const issued = deposit ?? lines[0].debit;
   const isPending = deposit?.state === 'pending' || deposit?.state === 'refunded';
   return h(
     'div.receipt',
     facts(
       number && [t('till.receipt.number'), number],
-      deposit?.slip && [t('till.receipt.slip'), deposit.slip],
-      [t('statement.date'), date(time, 'hour')],
+      issued?.slip && [t('till.receipt.slip'), issued.slip],
+      issued?.valueDay && [t('statement.date'), dateOfDay(issued.valueDay)],
+      [t(issued?.valueDay ? 'till.receipt.entered' : 'statement.date'), date(time, 'hour')],
       name && [t('till.receipt.name'), name],
       [t('till.receipt.member'), member],
     ),
@@ -90,7 +106,7 @@ function receiptBody(receipt) {
       h('b', price(receipt.amount)),
     ),
     inWords && h('p', inWords),
-    deposit && deposit.state !== 'credited' && h('p', t(`till.receipt.${deposit.state}`, deposit)),
+    issued && issued.state !== 'credited' && h('p', t(`till.receipt.${issued.state}`, issued)),
     lines.length > 0 && facts(...listDetails(receipt)),
     balances.length > 0 && [h('h2', t('till.receipt.balances')), facts(...balances.map(balance))],
     teller && facts([t('till.teller'), personName(teller)], [t('till.till'), tillCode(teller)]),
@@ -108,7 +124,7 @@ async function fetchReceipt(place) {
 }
 
 function printReceipt(receipt, isCopy) {
-  const state = receipt.deposit?.state ?? 'credited';
+  const state = (receipt.deposit ?? receipt.lines[0].debit)?.state ?? 'credited';
   const stamps = [isCopy && t('till.copy'), state !== 'credited' && t(`till.state.${state}`)].filter(Boolean);
   const title = t(`till.title.${kindOf(receipt)}`);
   printDocument({ title, stamp: stamps.join(' · ') || null, paper: receiptPaper() }, receiptBody(receipt));

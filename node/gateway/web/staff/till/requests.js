@@ -6,6 +6,8 @@ import { banner } from '../parts.js';
 
 const MOVES_NAMED_TILL = [
   'teller.deposit',
+  'teller.enter_paper_deposit',
+  'teller.enter_paper_withdrawal',
   'teller.reverse',
   'assets.cash_in',
   'assets.cash_out',

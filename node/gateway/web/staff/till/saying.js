@@ -23,7 +23,8 @@ export const saying =
     const main = calls.find(({ name }) => name?.startsWith(method));
     const said = main && word(main, calls, isDone ? 'done' : 'effect');
     if (said && one === main) return said;
-    return said && covers?.(one, main, calls) ? null : sentence(one, options);
+    const isCovered = said && (one.name === 'teller.issue_receipt' || covers?.(one, main, calls));
+    return isCovered ? null : sentence(one, options);
   };
 
 /**

@@ -12,9 +12,10 @@ import { badge, banner, head, keyFigure, panel, split } from '../parts.js';
 import { printDocument } from '../print.js';
 import { holds } from '../user.js';
 import { bankButton, countButton, drawButton, handOverButton, tillName } from './moves.js';
-import { pendingItem, reverseButton } from './pending.js';
+import { pendingItem } from './pending.js';
 import { numberOf, postedBanner, reprintButton, stateBadge } from './receipts.js';
 import { keepCounter, requestBanners } from './requests.js';
+import { reverseButton } from './reversal.js';
 
 /** The user's own till, the other tills, and the cash that waits. */
 export const loadCounter = () => call('staff_getCounter', { officer: me.address, asset: me.asset }).then(keepCounter);
@@ -47,20 +48,29 @@ export const card = ({ till, canCount }) =>
     canCount && countButton(me.address, till.balance, 'second'),
   );
 
+/** The receipt that an entry has issued. Cash that moves the other way undoes a receipt. */
+const issuedBy = (entry) => (BigInt(entry.amount) > 0n ? entry.deposit : entry.debit);
+
 function entryButtons(entry) {
   const { member, party, deposit } = entry;
   const isDeposit = BigInt(entry.amount) > 0n;
   const hasReceipt = member && (deposit ? isDeposit : !isDeposit);
   return [
     hasReceipt && holds('cashier', 'treasurer') && reprintButton(member, entry, isDeposit),
-    isDeposit && deposit?.canReverse && holds('cashier', 'treasurer') && reverseButton(deposit, entry.amount, party),
+    reverseButton(issuedBy(entry), party),
   ];
 }
 
+function describe(entry) {
+  const issued = issuedBy(entry);
+  if (!issued) return capitalised(entry.label);
+  if (issued.kind === 'transfer') return t('till.transferOf', { sum: amount(issued.amount) });
+  const title = t(`till.title.${issued.kind}`);
+  return issued.valueDay ? t('till.onPaper', { title, day: dateOfDay(issued.valueDay) }) : title;
+}
+
 function entriesPanel({ entries, teller, day }) {
-  const isDeposit = (one) => one.deposit && BigInt(one.amount) > 0n;
-  const describe = (one) => (isDeposit(one) ? t('till.title.deposit') : capitalised(one.label));
-  const state = (one) => isDeposit(one) && stateBadge(one.deposit);
+  const state = (one) => stateBadge(issuedBy(one));
   /** @type {import('../list.js').Column[]} */
   const columns = [
     { key: 'time', label: t('till.time'), kind: 'time', cell: (one) => date(one.time, 'clock') },
@@ -77,11 +87,12 @@ function entriesPanel({ entries, teller, day }) {
   ];
   const title = t(day === isoDay(today()) ? 'till.today' : 'till.entries');
   const note = `${tillName(teller)} · ${dateOfIso(day)}`;
+  const rows = [...entries.items, ...entries.transfers].sort((a, b) => b.height - a.height || b.index - a.index);
   const key = ({ height, index, balance }) => `${height}.${index}.${balance}`;
   return panel(
     title,
     t('statement.currency', { symbol: symbol() }),
-    list({ id: 'entries', title, note, columns, rows: entries.items, key, empty: t('till.noEntries') }),
+    list({ id: 'entries', title, note, columns, rows, key, empty: t('till.noEntries') }),
     entries.leftOut > 0 && hint(t('till.leftOut', { n: formatNumber(entries.leftOut) })),
   );
 }

@@ -22,6 +22,7 @@ from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.lending import outside_payments
 from protocol.contracts.lending import records as loans
 from protocol.contracts.lending.clearing import note_deposit
+from protocol.contracts.lending.estates import reaching_estate
 from protocol.contracts.lending.outside_payments import (
     STEP_GAS_MAX,
     list_closed_since,
@@ -30,7 +31,7 @@ from protocol.contracts.lending.outside_payments import (
 from protocol.contracts.lending.product_records import get_product
 from protocol.contracts.lending.rules import LendingRules
 from protocol.contracts.member_claims import count_claim, count_collectable, take_back
-from protocol.contracts.members.records import get_by_account
+from protocol.contracts.members.records import find_by_account, get_by_account
 from protocol.contracts.savings import records as savings_records
 from protocol.contracts.savings.reversals import reverse_deposit
 from protocol.contracts.shares.records import CLASSES
@@ -186,7 +187,8 @@ class _Allocation:
     def serve(self, part: Part, amount: int) -> None:
         """Offer an amount to the target of a part."""
         if part.target == Target.LOAN:
-            self._pay_loan(part.number, amount, is_only_due=False)
+            with reaching_estate(self.ctx, self.member, self.asset):
+                self._pay_loan(part.number, amount, is_only_due=False)
         elif part.target != Target.CURRENT_ACCOUNT:
             _succeeds(self.ctx, partial(self._put_aside, part, amount))
 
@@ -242,7 +244,11 @@ def reverse_allocation(
     owed = undo_moves(ctx, account, asset, moves, value_day)
     outside_payments.follow_money(ctx, account, asset, amount, value_day)
     note_deposit(ctx, account, asset, _sum_repaid(moves) - amount, value_day)
-    return owed + take_back(ctx, account, source, amount, code, ref)
+    # What has passed the freeze of an estate on its way to a loan passes it on its way back.
+    has_passed = _sum_repaid(moves) > 0 and LendingRules.of(ctx).estate_pause_ends
+    member = find_by_account(ctx.view, account) if has_passed else None
+    with reaching_estate(ctx, member or 0, asset, when=member is not None):
+        return owed + take_back(ctx, account, source, amount, code, ref)
 
 
 def undo_moves(ctx: Context, account: Address, asset: int, moves: tuple[Move, ...], value_day: int) -> int:

@@ -1,11 +1,13 @@
 """What members owe in class 1630: payments that were reversed after the member had spent them.
 
-The claim is the balance of the member's own account of that class, so it needs no table and shows in the
+The claim is the balance of the member's own account of that class, so it shows in the
 member's statements. Money that comes in from outside repays it before anything else, and the ledger's lien
 holds its amount of all other money in the current account.
 
 *Source*: docs/internals/ledger.md#teller.
 """
+
+from typing import Annotated, Final
 
 from protocol.contracts.ledger.accounts import (
     ACCOUNT,
@@ -15,10 +17,42 @@ from protocol.contracts.ledger.accounts import (
 )
 from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.legs import post
-from protocol.contracts.ledger.liens import update_lien_flag
-from protocol.types import Address
+from protocol.contracts.ledger.liens import CLAIM_ALLOWANCES, ClaimAllowance, update_lien_flag
+from protocol.elections.decision import WHOLE_BP
+from protocol.money import Rounding, mul_div
+from protocol.types import Address, ContractId
 from protocol.vm.context import Context
+from protocol.vm.contract import compute_contract_address
+from protocol.vm.keys import data_key, uint_key
+from protocol.vm.records import Record
+from protocol.vm.tables import Index, Table
+from protocol.vm.values import Uint32, Uint48
 from protocol.vm.view import View
+
+_TELLER_ID: Final = ContractId(34)
+_LENDING: Final = compute_contract_address("lending")
+ALLOWANCE_BANDS: Final = ((0, 0), (31, 3_500), (366, WHOLE_BP))
+"""From which age in days a claim has which loss allowance, in basis points."""
+
+
+class Debtor(Record):
+    """Members whom a reversal has left with a claim. The amount is that of their account in class 1630."""
+
+    job: Annotated[Uint48, "that collects it every night; 0: it is collected with the other debts"]
+    since: Annotated[Uint32, "the day on which the claim arose"]
+
+
+DEBTORS_BY_AGE: Final = Index(
+    4, "debtor_by_age", (uint_key("asset", 32), uint_key("since", 32)), lambda key, row: (key[0], row.since)
+)
+DEBTORS: Final = Table(
+    _TELLER_ID, 3, "debtor", (uint_key("asset", 32), data_key("member", 20)), Debtor, (DEBTORS_BY_AGE,)
+)
+
+
+def allowance_key(asset: int) -> bytes:
+    """Return the ledger account of the loss allowance for all claims."""
+    return account_key(_LENDING, Chart.LOSS_ALLOWANCE, asset)
 
 
 def claim_key(member: Address, asset: int) -> bytes:
@@ -75,4 +109,26 @@ def credit_claim(
     """Reduce a member's claim at the expense of an account, and with it the lien."""
     asset = int.from_bytes(source[22:26], "big")
     post(ctx.view, ctx.environment, source, claim_key(member, asset), amount, code, ref, past_lien=True)
-    update_lien_flag(ctx.view, account_key(member, Chart.FREE_BALANCE, asset))
+    follow_claim(ctx, member, asset)
+
+
+def follow_claim(ctx: Context, member: Address, asset: int) -> None:
+    """Fit the lien and the loss allowance to a claim's amount and age, and forget a claim that is repaid."""
+    view, key = ctx.view, CLAIM_ALLOWANCES.key(member, asset)
+    update_lien_flag(view, account_key(member, Chart.FREE_BALANCE, asset))
+    old, debtor = CLAIM_ALLOWANCES.peek(view, key), DEBTORS.peek(view, DEBTORS.key(asset, member))
+    if old is None or debtor is None:
+        return
+    owed, age = count_claim(view, member, asset), ctx.environment.day - debtor.since
+    rate_bp = max([rate for days, rate in ALLOWANCE_BANDS if days <= age])
+    needed = mul_div(owed, rate_bp, WHOLE_BP, Rounding.HALF_EVEN)
+    if more := needed - old.amount:
+        cost, allowance = account_key(_LENDING, Chart.PROVISIONS, asset), allowance_key(asset)
+        open_account(view, cost)
+        open_account(view, allowance)
+        debit, credit = (cost, allowance) if more > 0 else (allowance, cost)
+        post(view, ctx.environment, debit, credit, abs(more), PostingCode.GENERAL_ALLOWANCE)
+        CLAIM_ALLOWANCES.put(view, key, ClaimAllowance(needed))
+    if not owed:
+        CLAIM_ALLOWANCES.delete(view, key)
+        DEBTORS.delete(view, DEBTORS.key(asset, member))

@@ -5,7 +5,15 @@ from dataclasses import replace
 from functools import partial
 from typing import Final, NamedTuple, TypeAlias
 
-from node.backoffice.accounting import class_sums, dormant_list, journals, member_lists, saft, year_results
+from node.backoffice.accounting import (
+    class_sums,
+    dormant_list,
+    guarantor_claims,
+    journals,
+    member_lists,
+    saft,
+    year_results,
+)
 from node.backoffice.accounting.business_years import load_trial_balance
 from node.backoffice.accounting.class_sums import ClassRow
 from node.backoffice.accounting.source import Source, date_of
@@ -89,6 +97,7 @@ TABLES: Final[dict[str, Callable[[Source], Table]]] = {
     "balance-sheet": year_results.tabulate_balance_sheet,
     "balances": member_lists.tabulate_balances,
     "dormant": dormant_list.tabulate_dormant,
+    "guarantor-claims": guarantor_claims.tabulate_guarantor_claims,
     "late-loans": member_lists.tabulate_late_loans,
     "tax": member_lists.tabulate_tax,
     "plan": member_lists.tabulate_plan,

@@ -84,6 +84,9 @@ _NO_SAVINGS: Final = _(
     'there is no savings product {name}: coopd import product savings "{name}" --rate RATE'
 )
 _NO_LOAN: Final = _('there is no loan product {name}: coopd import product loan "{name}" --rate RATE')
+_NO_SET_OFF: Final = _(
+    "set-off on imported loans needs the contract upgrades: adopt them, or answer loans.set_off with no"
+)
 _NO_FUND: Final = _("there is no fund {name}")
 _NO_CUSTODIAN: Final = _("no custodian is responsible for the money at the bank")
 _NO_CASHIER: Final = _("there is no cashier to hold the cash")
@@ -208,6 +211,10 @@ class Conversion:
         accrues = {account.ledger_class for account in books.accounts if account.balance}
         for number, loan in enumerate(books.loans, newest.loan + 1):
             yield self._convert_loan(loan, number, accrues_interest=Chart.INTEREST_RECEIVABLE in accrues)
+            if books.has_set_off:
+                yield TakeOver(lending.take_over_lien.instruction(number), CALL_GAS)
+        if books.has_set_off and not self._facts.make_coop().runs("lending.take_over_lien"):
+            self._refuse(_NO_SET_OFF)
         yield from self._convert_cash()
         yield from self._convert_accounts()
         yield from self._convert_funds()

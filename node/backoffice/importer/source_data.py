@@ -190,3 +190,5 @@ class SourceData:
     loans: tuple[OldLoan, ...]
     accounts: tuple[OldAccount, ...]
     budget_lines: tuple[OldBudgetLine, ...] = ()
+    has_set_off: bool = False
+    """The loan contracts allow set-off from the current account when the grace ends."""

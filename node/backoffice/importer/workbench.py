@@ -161,7 +161,7 @@ class Workbench:
             reading = self._need_reading().reading
             given = [
                 (one, read_answer(one, answers[one.subject], reading.given.decimals))
-                for one in (*reading.questions, *reading.answered)
+                for one in (*reading.questions, *reading.optional, *reading.answered)
                 if one.subject in answers
             ]
             if not given:

@@ -52,6 +52,7 @@ _UNNUMBERED: Final = {
     "charges.run_day": _("daily run of periodic charges"),
     "assets.lift_freeze": _("end of an account freeze"),
     "controls.lift": _("end of an officer's stop"),
+    "lending.collect_debts": _("collection of debts"),
     "members.review_dormancy": _("review of inactive accounts"),
     "recovery.finish": _("completion of a key recovery"),
     "teller.collect_claim": _("collection of a claim for a reversed deposit"),

@@ -28,6 +28,7 @@ _RULES: Final = {
     "lending.days_in_arrears": _("Days in arrears on another loan: {actual}"),
     "lending.charged_off_loans": _("Charged-off loans still owed: {actual}"),
     "lending.loans_paid_by_guarantors": _("Loans for which guarantors have paid: {actual}"),
+    "lending.reversed_payments": _("The applicant owes nothing for a reversed payment"),
     "lending.auto_max": _("Debt with this loan: {actual}, automatic up to {limit}"),
     "lending.score_min": _("Credit score: {actual}, automatic from {limit}"),
     "lending.score_limit": _("Debt with this loan: {actual}, score and savings carry {limit}"),

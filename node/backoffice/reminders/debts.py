@@ -1,23 +1,30 @@
-"""What a member owes besides instalments: charged-off loans, reversed payments and charges; and the lien."""
+"""What a member owes besides instalments, what the lien holds for it, and what set-off has taken."""
 
 from collections.abc import Iterator
+from typing import Final
 
 from node.backoffice.reminders.reminder import Reminder, StateAtTime
+from node.common.i18n.dates import say_day
 from node.common.i18n.message import _
 from protocol.contracts.charging.owed import list_owed
 from protocol.contracts.ledger.accounts import ACCOUNT, account_key
 from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.ledger.liens import LIENS
 from protocol.contracts.lending import records as lending
-from protocol.contracts.lending.debts import count_claim
+from protocol.contracts.lending.debts import count_claim, count_recourse, list_recourse
 from protocol.contracts.lending.product_records import get_product
+from protocol.contracts.lending.set_off import LAST_SET_OFFS
 from protocol.types import Address
+
+SET_OFF_SHOWN_DAYS: Final = 7
 
 
 def list_debts(at: StateAtTime, account: Address, member: int | None) -> Iterator[Reminder]:
     """List the debts of an account, and then what the lien holds of its balance."""
     if member is not None:
         yield from _list_charged_off(at, member)
+        yield from _list_recourse(at, member)
+        yield from _list_set_offs(at, member)
     yield from _list_reversed(at, account)
     yield from _list_charges(at, account)
     yield from _list_liens(at, account)
@@ -36,6 +43,30 @@ def _list_charged_off(at: StateAtTime, member: int) -> Iterator[Reminder]:
             command = _("coop loan repay-charged-off {loan} AMOUNT", loan=number)
             facts: dict[str, int | str] = {"loan": number, "amount": str(owed)}
             yield Reminder("charged_off", str(number), "owed", text, command, facts=facts)
+
+
+def _list_recourse(at: StateAtTime, member: int) -> Iterator[Reminder]:
+    for number, debt in list_recourse(at.view, member):
+        owed = count_recourse(at.view, number)
+        text = _(
+            "You owe the guarantors of loan {loan} {sum}. Money that reaches your account repays them",
+            loan=number,
+            sum=at.format_amount(owed, debt.asset),
+        )
+        yield Reminder("recourse", str(number), "owed", text, facts={"loan": number, "amount": str(owed)})
+
+
+def _list_set_offs(at: StateAtTime, member: int) -> Iterator[Reminder]:
+    for key, taken in LAST_SET_OFFS.scan(at.view, member):
+        if at.today < taken.day + SET_OFF_SHOWN_DAYS:
+            asset = LAST_SET_OFFS.parts(key)[1]
+            text = _(
+                "On {day}, the co-op used {sum} of your balances to pay what you owed",
+                day=say_day(taken.day),
+                sum=at.format_amount(taken.amount, asset),
+            )
+            facts = {"amount": str(taken.amount)}
+            yield Reminder("set_off", f"{asset}.{taken.day}", "taken", text, facts=facts)
 
 
 def _list_reversed(at: StateAtTime, account: Address) -> Iterator[Reminder]:

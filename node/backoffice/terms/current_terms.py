@@ -162,6 +162,9 @@ def _find_rest(form: str, row: Row, chain: Chain) -> Row:
         return {"rates": chain.ask("savings_rates", product=row["product"])[0]["rates"]}
     if form == "loan" and LendingRules.among(chain.versions).product_options:
         options: Row = chain.ask("lending_options", product=row["product"])
+        is_optional = LendingRules.among(chain.versions).optional_set_off
+        if is_optional and not chain.ask("lending_setOff", product=row["product"]):
+            return {**options, "setOff": False}
         return options
     if form == "vote":
         rest: Row = chain.ask("voting_policy", type=row["type"])
@@ -171,8 +174,7 @@ def _find_rest(form: str, row: Row, chain: Chain) -> Row:
 
 def _read(form: str, number: int, name: str, row: Row, chain: Chain) -> Existing:
     """Return a row of the chain as the arguments that would make it."""
-    is_extended = any(key.off is not None and camel(key.fields[0]) in row for key in FORMS[form].keys)
-    called = FORMS[form].extended_by if is_extended else FORMS[form].method
+    called = FORMS[form].choose_method([key for key in FORMS[form].keys if camel(key.fields[0]) in row])
     contract, __, wanted = called.partition(".")
     method = next(one for one in chain.registry.by_name[contract].methods if one.name == wanted)
     values = [kind_value(f.kind, row[camel(f.name)], chain.hrp, f.name) for f in method.arguments]

@@ -64,7 +64,7 @@ def _describe_named(call: Value, words: CallParser) -> list[str]:
         if typed.name == form.closed_by:
             closed = open_coop(words).find_existing(form.name, str(found.arguments["product"]))
             return [] if closed is None else [_name(form, closed.name, words.tr) + words.tr(", closed")]
-        if typed.name in (form.method, form.extended_by, form.set_by) and len(form.keys) > KEYS_SHORT:
+        if typed.name in (*form.methods, form.set_by) and len(form.keys) > KEYS_SHORT:
             decision = recognise(typed, open_coop(words))
             return [] if decision is None else describe_decision(decision, words.tr)
     return []

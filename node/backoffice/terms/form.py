@@ -40,7 +40,8 @@ class Key(NamedTuple):
     Args:
         fields: of the method, in the order of the notation's values.
         doc: the comment beside the value.
-        off: of a key that only the form's extended method takes, the value that changes nothing.
+        off: of a key that only an extended method takes, the value that changes nothing.
+        extension: of such a key, the place in the form's `extended_by` of the first method that takes it.
     """
 
     name: str
@@ -48,6 +49,7 @@ class Key(NamedTuple):
     notation: Notation
     doc: str
     off: Any = None
+    extension: int = 0
 
 
 @dataclass(frozen=True, slots=True)
@@ -62,8 +64,8 @@ class Form:
         closed_by: method that closes what there is, when a new one takes its place.
         known_by: key by whose value the method sets anew what there is; empty: there is one of it; None: the
             method makes a new one each time.
-        extended_by: method of a later version that takes the same arguments, and then those of the keys that
-            have `off`. It is called only if one of these keys has another value.
+        extended_by: methods of later versions, each of which takes the arguments of the one before and then
+            those of keys that have `off`. One is called only if such a key has another value.
         blank: a template that sets nothing. It counts where a table names none, and a new item is described
             by all that differs from it.
     """
@@ -75,13 +77,25 @@ class Form:
     set_by: str = ""
     closed_by: str = ""
     known_by: str | None = None
-    extended_by: str = ""
+    extended_by: tuple[str, ...] = ()
     blank: str = ""
+
+    @property
+    def methods(self) -> tuple[str, ...]:
+        """Return the method and those that extend it, oldest first."""
+        return (self.method, *self.extended_by)
+
+    def knows(self, key: Key, coop: Coop) -> bool:
+        """Return whether a co-op's chain knows a key."""
+        return key.off is None or coop.runs(self.extended_by[key.extension])
 
     def list_keys(self, coop: Coop) -> tuple[Key, ...]:
         """List the keys that a co-op's chain knows."""
-        is_extended = self.extended_by and coop.runs(self.extended_by)
-        return tuple([key for key in self.keys if key.off is None or is_extended])
+        return tuple([key for key in self.keys if self.knows(key, coop)])
+
+    def choose_method(self, keys: Iterable[Key]) -> str:
+        """Return the oldest method that takes all of some keys."""
+        return self.methods[max([key.extension + 1 for key in keys if key.off is not None], default=0)]
 
     def find_key(self, name: str) -> Key | None:
         """Return a key by its name, or by that of its only field in the contract."""
@@ -93,7 +107,7 @@ class Form:
 
     def find_widest(self, coop: Coop) -> tuple[Contract, Method]:
         """Return the contract and the method that takes the values of all keys."""
-        return find_method(self.extended_by or self.method, coop)
+        return find_method(self.methods[-1], coop)
 
 
 def find_method(name: str, coop: Coop) -> tuple[Contract, Method]:
@@ -221,7 +235,7 @@ def read_terms(
         elif name != LIKE:
             refuse("terms.unknown_key", name, None, _("no such key; {close}", close=_suggest(name, form)))
     values: dict[str, Value] = {}
-    is_extended = False
+    extending: list[Key] = []
     fields = {field.name: field for field in form.find_widest(coop)[1].arguments}
     for key in sorted(form.keys, key=lambda key: key.name != CURRENCY):
         name, written = given.get(key.name, (key.name, template.get(key.name, key.off)))
@@ -232,7 +246,7 @@ def read_terms(
         try:
             read = key.notation.read(written, coop)
             _check(key, [fields[field] for field in key.fields], read, coop)
-            is_extended |= _is_extending(form, key, read, coop)
+            extending += [key] if _is_extending(form, key, read, coop) else []
         except Unreadable as bad:
             refuse("terms.value", name, written, as_message(bad))
             continue
@@ -241,21 +255,21 @@ def read_terms(
             coop = coop.using(int(str(read[0])))
     if problems:
         raise BadTerms(tuple(problems))
-    contract, method = form.find_widest(coop) if is_extended else form.find_method(coop)
+    contract, method = find_method(form.choose_method(extending), coop)
     return Terms(form, contract, method, tuple([values[field.name] for field in method.arguments]))
 
 
 def _is_known(form: Form, name: str, coop: Coop) -> bool:
     """Return whether a value of a template counts: on a chain of older versions, later keys do not."""
     key = form.find_key(name)
-    return key is None or key.off is None or coop.runs(form.extended_by)
+    return key is None or form.knows(key, coop)
 
 
 def _is_extending(form: Form, key: Key, values: Values, coop: Coop) -> bool:
     """Return whether the values of a key need the extended method; raise Unreadable if the chain lacks it."""
     if key.off is None or values == key.notation.read(key.off, coop):
         return False
-    if not coop.runs(form.extended_by):
+    if not form.knows(key, coop):
         raise Unreadable(
             _("{off}, until the co-op has adopted the contract upgrades: coop upgrades", off=_show(key.off))
         )
@@ -285,10 +299,8 @@ def find_like(form: Form, name: str, coop: Coop) -> dict[str, Any] | None:
 
 def write_terms(form: Form, arguments: Values, coop: Coop) -> dict[str, Any]:
     """Return the whole table of a method's arguments, every key in the order of the form."""
-    method = form.find_method(coop)[1]
-    if len(arguments) > len(method.arguments):
-        method = form.find_widest(coop)[1]
-    values = {field.name: value for field, value in zip(method.arguments, arguments, strict=True)}
+    fields = form.find_widest(coop)[1].arguments[: len(arguments)]
+    values = {field.name: value for field, value in zip(fields, arguments, strict=True)}
     for key in form.keys:
         if key.name == CURRENCY:
             coop = coop.using(int(str(values[key.fields[0]])))

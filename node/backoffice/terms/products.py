@@ -545,8 +545,16 @@ LOAN: Final = Form(
             _("the principal outstanding, divided by the multiple, stays locked in those savings"),
             off=False,
         ),
+        Key(
+            "set_off",
+            ("set_off",),
+            YesNo(),
+            _("arrears are taken from the current account when the grace period ends"),
+            off=True,
+            extension=1,
+        ),
     ),
     title=_("loan product"),
     closed_by="lending.close_product",
-    extended_by="lending.create_product_with_options",
+    extended_by=("lending.create_product_with_options", "lending.create_product_with_set_off"),
 )

@@ -473,8 +473,13 @@ def cancel_order(order: int, /, *, dry_run: bool = False) -> None:
         order: Number of the standing order.
         dry_run: Show what would happen, without signing or sending anything.
     """
-    calls = [("grants.revoke", [str(grant)]) for grant in _list_own_grants(open_actor(), order)]
-    act_and_show([("sched.cancel", [str(order)]), *calls], dry_run=dry_run)
+    act_and_show(list_cancelling_calls(open_actor(), order), dry_run=dry_run)
+
+
+def list_cancelling_calls(actor: Actor, order: int) -> list[tuple[str, list[str]]]:
+    """List the calls that cancel a standing order and revoke the grants that only it uses."""
+    revoking = [("grants.revoke", [str(grant)]) for grant in _list_own_grants(actor, order)]
+    return [("sched.cancel", [str(order)]), *revoking]
 
 
 def _list_own_grants(actor: Actor, order: int) -> list[int]:

@@ -15,14 +15,15 @@ from node.cli.member import guarantees
 from node.cli.member import loan_output as told
 from node.cli.member.actions import act, act_and_show, show_receipt
 from node.cli.member.actor import open_actor, open_words
-from node.cli.member.cash import place_order
+from node.cli.member.cash import list_cancelling_calls, place_order
 from node.cli.member.charges import list_loan_charges
 from node.cli.member.formatting import format_day
 from node.cli.member.member_session import session, tr
 from node.cli.terminal import in_language
 from node.client.arguments import CallParser, NoMember, find_method
 from node.client.exports.schedule import Schedule, format_csv, format_icalendar, parse_rows
-from node.client.json_values import to_hex
+from node.client.instructions import list_calls, name_call
+from node.client.json_values import from_hex, to_hex
 from node.client.loan_decisions import hash_reason
 from node.client.queries import call_unredacted, query_all, run_query
 from node.client.rpc import RpcClient
@@ -255,12 +256,13 @@ def decide(loan: int, /, *, dry_run: bool = False) -> None:
 
 
 @loan_app.command
-def accept(loan: int, /, *, to: str = "", dry_run: bool = False) -> None:
+def accept(loan: int, /, *, to: str = "", autopay: bool = False, dry_run: bool = False) -> None:
     """Accept today's exact terms, which are shown before you sign, and receive the loan.
 
     Args:
         loan: Number of the loan.
         to: Also have the money sent to this destination, less the charges; see coop bank destination.
+        autopay: Also have each instalment taken from your current account on its due date.
         dry_run: Show what would happen, without signing or sending anything.
     """
     client, words = _open()
@@ -292,13 +294,13 @@ def accept(loan: int, /, *, to: str = "", dry_run: bool = False) -> None:
     ]
     if payoff:
         lines += told.format_top_up(kept["principal"], payoff, offer["fee"], top_up["fee"], money)
-    if shown.get("hasLien"):
-        lines.append(
-            tr("  If you fall behind, the co-op can hold your balances and use them to pay what is overdue.")
-        )
+    lines += told.format_collection(shown, has_autopay=autopay)
     terms = [str(loan), offer["termsHash"], str(offer["annualPpm"] or 0)]
     actor = open_actor()
     calls = [actor.words.parse_call("lending.accept", terms, actor.address)]
+    if autopay:
+        _check_autopay()
+        calls.append(actor.words.parse_call("lending.start_autopay", [str(loan)], actor.address))
     if to:
         from node.cli.member.withdrawals import read_loan_payout
 
@@ -400,6 +402,8 @@ def order(
     *,
     most: Annotated[str, Parameter(name="--max")] = "",
     until: str = "",
+    start: bool = False,
+    cancel: bool = False,
     dry_run: bool = False,
 ) -> None:
     """Set up automatic daily payment of the amount due on a loan, as far as your balance allows.
@@ -408,8 +412,50 @@ def order(
         loan: Number of your own or another member's loan; see coop loan show.
         most: Maximum to pay on any one day, such as 600. Default: the amount due.
         until: End date. Default: 30 days after the last instalment. To cancel earlier: coop standing-order
+        start: Switch on the automatic repayment of your own loan, as the app does, without a standing order.
+        cancel: Switch it off, and cancel your standing orders for what is due on this loan.
         dry_run: Show what would happen, without signing or sending anything.
     """
+    if start + cancel + bool(most or until) > 1:
+        why = _("--start and --cancel cannot be combined with each other, --max or --until.")
+        raise Failure(NOTHING_SIGNED, why, _("give only one of them"), "cli.usage", Exit.USAGE)
+    if start:
+        _check_autopay()
+        act_and_show([("lending.start_autopay", [str(loan)])], dry_run=dry_run)
+    elif cancel:
+        _cancel_autopay(read_number(loan, LOAN.low, LOAN.high, "LOAN"), dry_run)
+    else:
+        _order_repayment(loan, most, until, dry_run)
+
+
+def _check_autopay() -> None:
+    if not LendingRules.among(session.fetch_versions()).autopay:
+        raise Failure(
+            NOTHING_SIGNED,
+            _("this option requires version 4 of lending, which this co-op has not adopted."),
+            _("set up a standing order instead: coop loan autopay LOAN"),
+            "cli.usage",
+            Exit.USAGE,
+        )
+
+
+def _cancel_autopay(loan: int, dry_run: bool) -> None:
+    actor = open_actor()
+    client = actor.client
+    own = client.call("loan_list", address=actor.account)["items"]
+    is_on = any(one["loan"] == loan and one.get("hasAutopay") for one in own)
+    calls = [("lending.cancel_autopay", [str(loan)])] if is_on else []
+    for job in query_all(client, "sched_byOwner", owner=actor.account):
+        named = map(name_call, list_calls(from_hex(run_query(client, "sched_program", job=job))))
+        if all(one and one.name == "lending.pay_due" and one.arguments["loan"] == loan for one in named):
+            calls += list_cancelling_calls(actor, job)
+    if not calls:
+        why = _("you do not repay loan {loan} automatically.", loan=loan)
+        raise Failure(NOTHING_SIGNED, why, _("nothing to do"), "cli.nothing", Exit.USAGE)
+    act_and_show(calls, dry_run=dry_run)
+
+
+def _order_repayment(loan: int, most: str, until: str, dry_run: bool) -> None:
     actor = open_actor()
     client, words = actor.client, actor.words
     kept, _ = _fetch_loan(words, loan)

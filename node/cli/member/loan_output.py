@@ -218,6 +218,8 @@ def format_loan(one: dict[str, Any], money: Money, *, names_borrower: bool) -> l
     elif one["status"] == "active":
         lines.append(tr("  due      ") + money(one["due"]) + _format_late(one))
         lines.append(tr("  payoff   ") + money(one["payoff"]))
+        if one.get("hasAutopay"):
+            lines.append(tr("  automatic repayment is on"))
     if one.get("replaces"):
         lines.append(tr("  replaces loan {loans}", loans=", ".join(map(str, one["replaces"]))))
     if int(one["advance"]):
@@ -225,6 +227,19 @@ def format_loan(one: dict[str, Any], money: Money, *, names_borrower: bool) -> l
     if int(one["cover"]):
         lines.append(tr("  secured by ") + money(one["cover"]))
     return lines
+
+
+def format_collection(one: dict[str, Any], *, has_autopay: bool) -> list[str]:
+    """Write the terms of an offer about set-off and automatic repayment."""
+    held = tr("  If you fall behind, the co-op can hold your balances and use them to pay what is overdue.")
+    if one.get("hasAutopay") is None:
+        return [held] if one.get("hasLien") else []
+    free = tr("  If you fall behind, the co-op uses your balances only once it enforces the loan.")
+    chosen = tr(
+        "  Each instalment is taken from your current account on its due date, until you cancel this."
+    )
+    offered = tr("  For automatic repayment from your current account, add --autopay.")
+    return [held if one["hasLien"] else free, chosen if has_autopay else offered]
 
 
 def _format_late(one: dict[str, Any]) -> str:

@@ -110,7 +110,7 @@ def _apply(folder: Path, reading: ParseResult, settings: list[str]) -> bool:
     for setting in tuple(settings):
         named = [
             (one, one.id)
-            for one in (*reading.questions, *reading.answered)
+            for one in (*reading.questions, *reading.optional, *reading.answered)
             if setting.startswith(f"{one.id}=")
         ]
         by_code = [
@@ -131,7 +131,8 @@ def _apply(folder: Path, reading: ParseResult, settings: list[str]) -> bool:
 
 def _prompt_all(folder: Path, reading: ParseResult, passed: set[str], *, private: bool) -> bool:
     """Ask what was not passed over, and save each answer at once; return whether any was given."""
-    questions = [one for one in reading.questions if one.subject not in passed]
+    optional = reading.optional if sys.stdin.isatty() else ()
+    questions = [one for one in reading.questions or optional if one.subject not in passed]
     for count, question in enumerate(questions, 1):
         sys.stderr.write(
             f"\n{count}/{len(questions)}  {session.terminal.translate(question.describe(private=private))}\n"

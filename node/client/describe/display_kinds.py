@@ -72,6 +72,7 @@ _BY_ARGUMENT: Final[dict[str, dict[str, Any]]] = {
     "registry.adopt.type": {"kind": "proposal type"},
     "lending.create_product.collateral": {"isPaper": True},
     "lending.create_product_with_options.collateral": {"isPaper": True},
+    "lending.create_product_with_set_off.collateral": {"isPaper": True},
     "security.set_kind.asset": {"isPaper": True},
     "treasury.open_stream.rate_numerator": _MONEY,
     "treasury.open_stream.rate_denominator": {"kind": "span"},

@@ -28,6 +28,7 @@ from protocol.builtins import REGISTRY
 from protocol.contracts.credit.api import get_table, limit
 from protocol.contracts.lending.applications import apply as apply_for
 from protocol.contracts.lending.applications import apply_for_top_up, check_range
+from protocol.contracts.lending.autopay import has_autopay
 from protocol.contracts.lending.debts import is_lien_granted
 from protocol.contracts.lending.decisions import decide, is_secured
 from protocol.contracts.lending.disbursement_charges import include_charges
@@ -36,6 +37,7 @@ from protocol.contracts.lending.errors import LendingError
 from protocol.contracts.lending.expired_offers import is_lapsed
 from protocol.contracts.lending.pay_days import apply_member_pay_day
 from protocol.contracts.lending.posting import open_book
+from protocol.contracts.lending.product_options import has_set_off
 from protocol.contracts.lending.product_records import Product, get_product
 from protocol.contracts.lending.records import (
     BY_MEMBER,
@@ -130,7 +132,7 @@ class LoanForm(Form):
     accepted in time `lapsed`; `cover` is what guarantors and collateral count for. `replaces` are the loans
     that a top-up pays off, and `topUpProducts` the products whose loans could replace this one today.
     `hasLien` says that accepting the loan has granted, or will grant, the co-op a lien on the current
-    account.
+    account. `hasAutopay` says whether it is repaid automatically, and is null if the co-op's rules lack that.
     """
 
     loan: int
@@ -159,6 +161,7 @@ class LoanForm(Form):
     cover: str
     guarantors: int
     has_lien: bool
+    has_autopay: bool | None
     can_prepay: bool
     replaces: list[int]
     top_up_products: list[int]
@@ -405,7 +408,10 @@ def show_loan(call: Call, view: View, number: int, today: int) -> LoanForm:
         can_prepay=loan.status == LoanStatus.ACTIVE and has_prepayments(product, LendingRules.after(view)),
         replaces=list(list_replaced(view, number)),
         top_up_products=list_top_up_products(view, book) if book else [],
-        has_lien=is_lien_granted(view, number) if loan.start else LendingRules.after(view).liens,
+        has_lien=is_lien_granted(view, number)
+        if loan.start
+        else LendingRules.after(view).liens and has_set_off(view, loan.product),
+        has_autopay=has_autopay(view, number) if LendingRules.after(view).autopay else None,
     )
 
 

@@ -27,11 +27,11 @@ from protocol.contracts.controls.officers import Officers
 from protocol.contracts.lending import records as loans
 from protocol.contracts.lending.product_records import get_product
 from protocol.contracts.lending.rules import LendingRules
-from protocol.contracts.member_claims import count_claim
+from protocol.contracts.member_claims import DEBTORS, count_claim
 from protocol.contracts.members.records import find_by_account, find_member
 from protocol.contracts.savings import records as savings
 from protocol.contracts.shares.records import CLASSES
-from protocol.contracts.teller.records import DEBTORS, ID, REVERSALS, SPLITS, find_debit, get_value_day
+from protocol.contracts.teller.records import ID, REVERSALS, SPLITS, find_debit, get_value_day
 from protocol.contracts.tills import is_cashier
 from protocol.contracts.treasury.records import TREASURER
 from protocol.contracts.versions import get_versions

@@ -196,10 +196,15 @@ def _of_today(scope: int, param: str = "", kind: Kind = MEMBER) -> AuditRule:
 def _of_report(call: Call, parties: Parties, params: Any) -> Need:
     """A report needs what it needs in a regulator's pack, and the names if it has them."""
     report, names = params.report, Scope.NAMES if getattr(params, "names", False) else 0
-    scope = REPORT_SCOPES.get(report, Scope.ACCOUNTS | (Scope.LOANS if report == "dormant" else 0)) | names
+    scope = (
+        REPORT_SCOPES.get(
+            report, Scope.ACCOUNTS | (Scope.LOANS if report in ("dormant", "guarantor-claims") else 0)
+        )
+        | names
+    )
     if report == "entries":
         scope = _find_class_scope(params.account_class) | names
-    if report in ("dormant", "plan"):
+    if report in ("dormant", "guarantor-claims", "plan"):
         return Need(scope, _find_days(call, call.height))
     is_of_one_day = report in ("balance-sheet", "balances", "late-loans") and params.to_day
     return Need(scope, (params.to_day,) * 2) if is_of_one_day else _of_postings(scope, params, ())

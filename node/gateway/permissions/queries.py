@@ -172,6 +172,7 @@ QUERIES: Final = {
     "lending_loans": _MEMBER_LOANS,
     "lending_offer": APPLICATION_READERS,
     "lending_options": PUBLIC,
+    "lending_setOff": PUBLIC,
     "lending_outages": PUBLIC,
     "lending_ownSavings": APPLICATION_READERS,
     "lending_product": PUBLIC,

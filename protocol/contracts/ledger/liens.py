@@ -37,11 +37,12 @@ class LienError(ContractError):
 
     # fmt: off
     UNDER_LIEN = (3150, Retry.CHANGE,
-        ("This money is held for a loan that is overdue or was charged off, or for a reversed deposit.",
+        ("This money is held for a loan that is overdue or was charged off, for its guarantors, or for a "
+         "reversed deposit.",
          "{limit} is held for what you owe, and only {actual} is available.",
          "Repay what you owe, which you can do with the money that is held. See coop due, or the home "
          "screen."),
-        ("这笔钱已留作偿还逾期或已核销的贷款，或冲正后的欠款。",
+        ("这笔钱已留作偿还逾期或已核销的贷款、担保人的代偿款，或冲正后的欠款。",
          "因欠款须留存 {limit}，现在只能动用 {actual}。",
          "请先还清欠款，留存的钱可以用来还款。欠款见 coop due 或首页。"))
     # fmt: on
@@ -55,7 +56,7 @@ class Lien(Record):
     proceeds: Annotated[
         Amount, "of savings, shares and surplus, paid into the current account and held for the other loans"
     ] = 0
-    has_claims: Annotated[bool, "one of the loans was charged off"] = False
+    has_claims: Annotated[bool, "a credit is set off in the next night"] = False
 
     @property
     def held(self) -> int:
@@ -64,12 +65,21 @@ class Lien(Record):
 
 
 class Credited(Record):
-    """Current accounts that received money on a day while their members owed a charged-off claim."""
+    """Current accounts of debtors that are set off in the night after a day, usually that of a credit."""
+
+
+class ClaimAllowance(Record):
+    """The loss allowance for each claim in class 1630 that is collected with the member's other debts."""
+
+    amount: Amount = 0
 
 
 LIENS: Final = Table(LENDING_ID, 50, "lien", (data_key("owner", 20), uint_key("asset", 32)), Lien)
 CREDITED: Final = Table(
     LENDING_ID, 51, "credited", (uint_key("day", 32), data_key("owner", 20), uint_key("asset", 32)), Credited
+)
+CLAIM_ALLOWANCES: Final = Table(
+    LENDING_ID, 96, "claim_allowance", (data_key("owner", 20), uint_key("asset", 32)), ClaimAllowance
 )
 
 
@@ -136,16 +146,22 @@ def note_credit(view: View, day: int, source: bytes, account: bytes, amount: int
     """Follow money into an account that is under a lien.
 
     Rules: 1. savings, share redemptions and surplus stay under the lien, also for loans whose terms leave the
-        rest of the current account to the borrower. 2. the next daily run sets off a charged-off claim.
+        rest of the current account to the borrower. 2. the next daily run sets the money off.
     """
     lien = get_lien(view, account)
     if int.from_bytes(source[20:22], "big") in _HOLDINGS:
         proceeds = min(lien.proceeds + amount, lien.owed - lien.granted)
         if proceeds != lien.proceeds:
             view.put(_key(account), LIENS.write(replace(lien, proceeds=proceeds)))
-    if lien.has_claims:
-        key = CREDITED.key(day, account[:20], int.from_bytes(account[22:26], "big"))
-        view.put(key, CREDITED.write(Credited()))
+    allowance = CLAIM_ALLOWANCES.peek(view, CLAIM_ALLOWANCES.prefix + account[:20] + account[22:26])
+    if lien.has_claims or allowance is not None:
+        plan_set_off(view, account, day + 1)
+
+
+def plan_set_off(view: View, account: bytes, day: int) -> None:
+    """Have the debts of a current account's owner collected as a day begins. It counts no gas."""
+    key = CREDITED.key(day - 1, account[:20], int.from_bytes(account[22:26], "big"))
+    view.put(key, CREDITED.write(Credited()))
 
 
 def put_lien(view: View, account: bytes, lien: Lien) -> None:

@@ -236,7 +236,7 @@ def accept(
     put_loan(view, loan, record)
     bind(view, record.member, ID)
     security.bind(ctx, loan)
-    grant_lien(ctx, loan)
+    grant_lien(ctx, loan, record.product)
     net = _disburse(ctx, loan, product, record, rows, from_) - top_up.payoff
     pay_off_replaced(ctx, loan, record, from_, top_up)
     return net - take_charges(ctx, from_, list_charges(view, product, record.principal))

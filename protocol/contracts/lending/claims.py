@@ -14,8 +14,9 @@ from protocol.contracts.ledger.accounts import account_key
 from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.ledger.liens import CREDITED, Credited
 from protocol.contracts.lending.collection import set_off_claim
-from protocol.contracts.lending.debts import DEBTS, is_lien_granted
+from protocol.contracts.lending.debts import is_lien_granted
 from protocol.contracts.lending.set_off import is_frozen
+from protocol.contracts.loan_debts import DEBTS
 from protocol.contracts.members.records import find_by_account
 from protocol.contracts.open_book import OpeningError, check_arrived
 from protocol.vm.context import Context

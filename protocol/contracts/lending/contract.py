@@ -4,15 +4,18 @@ import dataclasses
 from typing import Final
 
 from protocol.contracts import deferrals
-from protocol.contracts.ledger.liens import CREDITED, LIENS, LienError
+from protocol.contracts.ledger.liens import CLAIM_ALLOWANCES, CREDITED, LIENS, LienError
 from protocol.contracts.lending import (
     applications,
+    autopay,
     checkpoints,
     clearing,
     collection,
     courses,
     cover,
     daily_job,
+    debtors,
+    debtors_job,
     debts,
     decisions,
     deductions,
@@ -27,6 +30,7 @@ from protocol.contracts.lending import (
     recoveries,
     repayments,
     rescheduling,
+    set_off,
     take_over,
     write_off,
     year_end,
@@ -43,7 +47,7 @@ from protocol.contracts.lending.errors import (
 )
 from protocol.contracts.lending.overpayments import OVERPAYMENTS
 from protocol.contracts.lending.pay_days import PAY_DAYS
-from protocol.contracts.lending.product_options import OPTIONS
+from protocol.contracts.lending.product_options import OPTIONS, WITHOUT_SET_OFF
 from protocol.contracts.lending.product_records import PRODUCTS
 from protocol.contracts.lending.records import (
     APPROVALS,
@@ -65,6 +69,7 @@ from protocol.contracts.lending.records import (
     Total,
 )
 from protocol.contracts.lending.rest_days import DEADLINES
+from protocol.contracts.loan_debts import DEBTS, RECOURSE
 from protocol.contracts.security.replaced_loans import TOP_UPS
 from protocol.vm.contract import Change, Contract, Invariant
 from protocol.vm.events import event_types
@@ -196,7 +201,7 @@ VERSION_3: Final = dataclasses.replace(
         own_savings.OWN_SAVINGS,
         CREDITED,
         debts.LIENS_GRANTED,
-        debts.DEBTS,
+        DEBTS,
         debts.OLD_CLAIMS,
         overrides.REASONS,
         overrides.OVERRIDDEN,
@@ -246,12 +251,36 @@ VERSION_3: Final = dataclasses.replace(
 VERSION_4: Final = dataclasses.replace(
     VERSION_3,
     version=4,
+    methods=(
+        *VERSION_3.methods,
+        products.create_product_with_set_off,
+        take_over.take_over_lien,
+        autopay.start_autopay,
+        autopay.cancel_autopay,
+        debtors_job.collect_debts,
+    ),
+    queries=(
+        *VERSION_3.queries,
+        queries.query_set_off,
+    ),
+    events=(
+        *VERSION_3.events,
+        *event_types(autopay.AutopayStarted, autopay.AutopayCancelled),
+    ),
     errors=(
         *VERSION_3.errors,
         *ClearingError.types(),
     ),
     tables=(
         *VERSION_3.tables,
+        RECOURSE,
+        CLAIM_ALLOWANCES,
+        WITHOUT_SET_OFF,
+        autopay.AUTOPAY,
+        debtors_job.DEBTORS_JOB,
+        debts.KEPT_RECOURSE,
+        set_off.LAST_SET_OFFS,
+        debtors.REVIEW,
         payments.PAYMENTS,
         clearing.UNCLEARED_PAYMENTS,
         clearing.UNCLEARED_DEPOSITS,

@@ -10,7 +10,7 @@ from typing import Annotated, Final
 
 from protocol.contracts.lending.book import Book
 from protocol.contracts.lending.clearing import count_secured, list_uncleared
-from protocol.contracts.lending.debts import note_debt
+from protocol.contracts.lending.debts import count_recourse, note_debt
 from protocol.contracts.lending.own_savings import adjust_lock, count_unlocked, count_used_up, locks_savings
 from protocol.contracts.lending.product_records import Product
 from protocol.contracts.lending.records import ID, Loan, LoanStatus
@@ -70,11 +70,6 @@ KEPT_GUARANTEES: Final = Table(
     ID, 89, "kept_guarantee", (uint_key("loan", 32), uint_key("guarantor", 32)), KeptGuarantee
 )
 MISSING_COVER: Final = Table(ID, 90, "missing_cover", (uint_key("loan", 32),), MissingCover)
-
-
-def count_recourse(view: View, number: int) -> int:
-    """Return what guarantors have paid for a loan and have not got back."""
-    return sum([guarantee.called for _, guarantee in list_guarantees(view, number)])
 
 
 def follow(ctx: Context, number: int, book: Book, repaid: int = 0) -> None:

@@ -48,7 +48,9 @@ class Conduct(NamedTuple):
     charged_off: int = 0
     """Loans that were charged off and are still owed."""
     paid_by_guarantors: int = 0
-    """Running loans for which guarantors have had to pay, which hides their arrears."""
+    """Running and closed loans for which guarantors have had to pay, and have not been repaid."""
+    owes_reversal: bool = False
+    """The applicant owes for a reversed payment."""
 
 
 GOOD_CONDUCT: Final = Conduct()
@@ -86,6 +88,7 @@ def list_conduct(conduct: Conduct) -> list[Criterion]:
         _at_most("lending.days_in_arrears", Effect.EXCEPTION, 0, conduct.days_late),
         _at_most("lending.charged_off_loans", Effect.EXCEPTION, 0, conduct.charged_off),
         _at_most("lending.loans_paid_by_guarantors", Effect.EXCEPTION, 0, conduct.paid_by_guarantors),
+        *([Criterion("lending.reversed_payments", Effect.EXCEPTION, False)] if conduct.owes_reversal else []),
     ]
 
 

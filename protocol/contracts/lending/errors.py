@@ -99,10 +99,12 @@ class DecisionError(ContractError):
          "请用 coop loan appraise 查看各项规则，再用 coop loan approve 加上 --reason 批准。"))
     TOO_EARLY = (3152, Retry.LATER,
         ("This loan cannot be written off yet.",
-         "it is less than 30 days overdue, or collection waits for an estate or after an outage.",
-         "Wait until the borrower has had the notices and the chance to pay. Open an estate first."),
-        ("这笔贷款还不能核销。", "逾期不满 30 天，或者因遗产未开始处理、停机而暂缓催收。",
-         "请等借款人收到通知并有机会还款之后再办。借款人已故的，请先指定遗产管理人。"))
+         "it is less than 30 days overdue, or collection waits for the bank or an estate, or after an "
+         "outage.",
+         "Wait until the borrower has had the notices and the chance to pay. Reconcile the bank accounts, "
+         "and open an estate first."),
+        ("这笔贷款还不能核销。", "逾期不满 30 天，或者因银行未对账、遗产未开始处理、停机而暂缓催收。",
+         "请等借款人收到通知并有机会还款之后再办，并先完成银行对账。借款人已故的，请先指定遗产管理人。"))
     OTHER_PLAN = (3153, Retry.CHANGE,
         ("The borrower does not ask for this number of instalments now.",
          "Look at the borrower's present request, and approve that one if you agree with it."),

@@ -14,6 +14,7 @@ from protocol.contracts.ledger.accounts import account_key, get_account
 from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.lending import collection, recoveries, repayments
 from protocol.contracts.lending import records as loans
+from protocol.contracts.lending.autopay import has_autopay
 from protocol.contracts.lending.book import Book
 from protocol.contracts.lending.cover import ENDED_LOANS
 from protocol.contracts.lending.debts import is_lien_granted
@@ -202,7 +203,9 @@ def catch_up(ctx: Context, member: int, asset: int, kept: int, value_day: int) -
     if count_collectable(view, account, asset) <= kept:
         return
     numbers = [
-        number for number in list_payable(ctx, member, asset, value_day) if is_lien_granted(view, number)
+        number
+        for number in list_payable(ctx, member, asset, value_day)
+        if is_lien_granted(view, number) or has_autopay(view, number)
     ]
     for day, number in sorted([(day, n) for n in numbers for day in _list_missed_days(ctx, n, value_day)]):
         left = count_collectable(view, account, asset) - kept

@@ -53,6 +53,11 @@ class ProductOptions(Record):
     lock_savings: Annotated[bool, "the principal outstanding, divided by the multiple, stays locked"] = False
 
 
+class WithoutSetOff(Record):
+    """Products whose loans leave the borrower's current account free until they are enforced."""
+
+
+WITHOUT_SET_OFF: Final = Table(ID, 97, "without_set_off", (uint_key("product", 16),), WithoutSetOff)
 NO_OPTIONS: Final = ProductOptions()
 OPTIONS: Final = Table(ID, 40, "options", (uint_key("product", 16),), ProductOptions)
 
@@ -60,3 +65,8 @@ OPTIONS: Final = Table(ID, 40, "options", (uint_key("product", 16),), ProductOpt
 def get_options(view: View, product: int) -> ProductOptions:
     """Return the further terms of a product. Reading them costs no gas, so every version may ask."""
     return OPTIONS.peek(view, OPTIONS.key(product)) or NO_OPTIONS
+
+
+def has_set_off(view: View, product: int) -> bool:
+    """Return whether a product's terms let arrears be taken from the current account. It counts no gas."""
+    return WITHOUT_SET_OFF.peek(view, WITHOUT_SET_OFF.key(product)) is None

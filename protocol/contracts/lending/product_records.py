@@ -11,6 +11,7 @@ from protocol.contracts.lending.records import (
     ADDRESS_OF,
     ID,
     LOANS_OPEN_MAX,
+    PRODUCT,
     BasisPoints,
     Loan,
     Rate,
@@ -211,6 +212,11 @@ def get_terms(view: View, loan: Loan) -> Product:
 def clearing_key(product: Product) -> bytes:
     """Return the account through which what security brings comes in."""
     return account_key(ADDRESS_OF, Chart.ESCROW, product.asset)
+
+
+def guarantors_key(product: Product) -> bytes:
+    """Return the account through which guarantors pay from version 4 on, so that the journal shows it."""
+    return account_key(ADDRESS_OF, Chart.ESCROW, product.asset, PRODUCT.high + 1)
 
 
 def ledger_key(account_class: int, product: Product, number: int) -> bytes:

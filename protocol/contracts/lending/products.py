@@ -3,6 +3,8 @@
 *Source*: docs/internals/ledger.md#lending.
 """
 
+from typing import Annotated
+
 from protocol.contracts.lending.book import ENFORCE_DAYS_MIN
 from protocol.contracts.lending.errors import LendingError
 from protocol.contracts.lending.events import ProductMade
@@ -13,7 +15,9 @@ from protocol.contracts.lending.product_options import (
     OPTIONS,
     PAY_DAY,
     PAYOUT_DAY,
+    WITHOUT_SET_OFF,
     ProductOptions,
+    WithoutSetOff,
 )
 from protocol.contracts.lending.product_records import (
     PRODUCTS,
@@ -61,6 +65,27 @@ def create_product_with_options(
     _check_options(ctx.view, product, options)
     number = _create(ctx, product)
     OPTIONS.put(ctx.view, OPTIONS.key(number), options)
+    return number
+
+
+@method(
+    ID,
+    95,
+    *DECIDERS,
+    gas=300,
+    voted_like=create_product,
+    zh="开办贷款{name}，每笔{principal_min}至{principal_max}，年利率{rate_ppm}。逾期从活期账户扣收：{set_off}",
+)
+def create_product_with_set_off(
+    ctx: Context,
+    product: Inline[Product],
+    options: Inline[ProductOptions],
+    set_off: Annotated[bool, "arrears are held in the current account and taken when the grace ends"],
+) -> ProductId:
+    """Create a product that states whether it has the right of set-off; returns its number."""
+    number = create_product_with_options(ctx, product, options)
+    if not set_off:
+        WITHOUT_SET_OFF.put(ctx.view, WITHOUT_SET_OFF.key(number), WithoutSetOff())
     return number
 
 

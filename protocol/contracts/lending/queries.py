@@ -6,7 +6,7 @@ from protocol.contracts.lending.applications import check_range
 from protocol.contracts.lending.disbursement_charges import include_charges
 from protocol.contracts.lending.pay_days import apply_loan_pay_day
 from protocol.contracts.lending.posting import open_book
-from protocol.contracts.lending.product_options import ProductOptions, get_options
+from protocol.contracts.lending.product_options import ProductOptions, get_options, has_set_off
 from protocol.contracts.lending.product_records import PRODUCTS, StoredProduct, get_product, get_terms
 from protocol.contracts.lending.records import (
     BY_MEMBER,
@@ -129,6 +129,13 @@ def query_options(ctx: QueryContext, product: ProductId) -> ProductOptions:
     """Return a product's terms for due days, top-ups and deposits."""
     get_product(ctx.view, product)
     return get_options(ctx.view, product)
+
+
+@query(ID)
+def query_set_off(ctx: QueryContext, product: ProductId) -> bool:
+    """Return whether a product's arrears are taken from the current account when the grace ends."""
+    get_product(ctx.view, product)
+    return has_set_off(ctx.view, product)
 
 
 @query(ID)

@@ -13,7 +13,7 @@ from protocol.contracts.lending.events import GaveBack, PaidBack
 from protocol.contracts.lending.own_savings import note_given_back
 from protocol.contracts.lending.payments import PAYMENTS, Payment, Source, get_payment
 from protocol.contracts.lending.posting import Split
-from protocol.contracts.lending.product_records import clearing_key, ledger_key
+from protocol.contracts.lending.product_records import clearing_key, guarantors_key, ledger_key
 from protocol.contracts.lending.records import EntryKind
 from protocol.contracts.lending.replay import Step
 from protocol.contracts.members.records import get_member
@@ -67,7 +67,8 @@ def make_spare(book: Book, step: Step, now: Payment | None, amount: int) -> Spar
                 step, ledger_key(Chart.INTEREST_INCOME, product, book.loan.product), Split(interest=amount)
             )
         case EntryKind.TAKEN_FROM_SECURITY:
-            account = clearing_key(product)
+            is_apart = step.payment is not None and step.payment.source == Source.GUARANTORS
+            account = guarantors_key(product) if is_apart else clearing_key(product)
     penalty = interest = 0
     if step.payment is not None and now is not None:
         penalty = min(max(step.payment.penalty - now.penalty, 0), amount)

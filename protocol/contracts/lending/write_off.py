@@ -7,9 +7,10 @@ from typing import Annotated
 
 from protocol.contracts.acts import Act, Control, DutyKind
 from protocol.contracts.lending.book import ENFORCE_DAYS_MIN
-from protocol.contracts.lending.collection import end_collection
+from protocol.contracts.lending.collection import BANK_WAIT_DAYS_MAX, count_confirmed_days, end_collection
 from protocol.contracts.lending.decisions import get_committee_actor
 from protocol.contracts.lending.errors import DecisionError
+from protocol.contracts.lending.estates import is_pause_over, reaching_estate
 from protocol.contracts.lending.events import ReasonGiven
 from protocol.contracts.lending.posting import load_book
 from protocol.contracts.lending.privacy import check_concerned
@@ -58,11 +59,14 @@ def write_off(ctx: Context, loan: LoanId, reason: Annotated[Hash, "of its text"]
     actor = get_committee_actor(ctx, book.product, get_member(ctx.view, record.member))
     if actor is not None and CONTROLS_ID not in ctx.registry.by_id:
         fail(Code.ROLE, "lending.write_off_by_vote", GOV.name, actor)
-    if book.days_late() < ENFORCE_DAYS_MIN:
-        fail(DecisionError.TOO_EARLY, "lending.days_late", ENFORCE_DAYS_MIN, book.days_late())
+    if book.days_in_default() < ENFORCE_DAYS_MIN:
+        fail(DecisionError.TOO_EARLY, "lending.days_late", ENFORCE_DAYS_MIN, book.days_in_default())
     if book.is_collection_waiting():
         fail(DecisionError.TOO_EARLY, "lending.collection_waits")
+    if book.days_in_default() <= BANK_WAIT_DAYS_MAX and count_confirmed_days(ctx, book) < ENFORCE_DAYS_MIN:
+        fail(DecisionError.TOO_EARLY, "lending.waits_for_bank")
     check_arrived(ctx.view, record.member)
     ctx.emit(ReasonGiven(loan, record.member, reason))
-    end_collection(ctx, loan, book.product)
+    with reaching_estate(ctx, record.member, book.product.asset, when=is_pause_over(ctx, record.member)):
+        end_collection(ctx, loan, book.product)
     return get_loan(ctx.view, loan).status

@@ -154,6 +154,8 @@ def _pay_debts(ctx: Context, account: Address, position: Position) -> None:
         if debt.amount:
             pay = collection.recover if debt.is_charged_off else repayments.repay
             pay.call_as(ctx, account, debt.loan, debt.amount)
+    for debt in position.recourse:
+        collection.set_off_claim(ctx.enter(lending.ID), debt.loan, from_savings=False)
     paid = repay_claim(ctx, account, position.asset, position.claim)
     paid += collect_owed(ctx, account, position.asset, position.owed_charges)
     if paid < position.claim + position.owed_charges:

@@ -9,6 +9,7 @@ from protocol.contracts.charging.records import Item, Occasion, sum_items
 from protocol.contracts.ledger.accounts import ACCOUNT, account_key, get_account
 from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.lending import records as lending
+from protocol.contracts.lending.debts import count_recourse, list_recourse
 from protocol.contracts.lending.overpayments import OVERPAYMENTS
 from protocol.contracts.lending.posting import open_book
 from protocol.contracts.lending.product_records import get_product as get_loan_product
@@ -62,11 +63,13 @@ class Position:
     claim: int
     owed_charges: int
     exit_charges: tuple[Item, ...]
+    recourse: tuple[Debt, ...]
+    """What guarantors have paid for running and closed loans."""
 
     @property
     def owed(self) -> int:
         """Return all that the settlement takes."""
-        loans = sum([debt.amount for debt in self.debts])
+        loans = sum([debt.amount for debt in (*self.debts, *self.recourse)])
         return check_amount(loans + self.claim + self.owed_charges + sum_items(self.exit_charges))
 
 
@@ -76,6 +79,9 @@ def list_positions(view: View, member: int, record: Member, day: int, rules: Len
     assets = [ACCOUNT.parts(key)[2] for key, _ in ACCOUNT.scan(view, record.account, Chart.FREE_BALANCE)]
     assets += [one.product.asset for one in accounts] + [debt.asset for debt in debts]
     assets += [share_class.asset for share_class, _ in _list_holdings(view, member)]
+    recourse = [
+        Debt(n, debt.asset, count_recourse(view, n), False) for n, debt in list_recourse(view, member)
+    ]
     positions = []
     for asset in sorted(dict.fromkeys(assets)):
         own = tuple([one for one in accounts if one.product.asset == asset])
@@ -89,6 +95,7 @@ def list_positions(view: View, member: int, record: Member, day: int, rules: Len
                 count_claim(view, record.account, asset),
                 sum_owed(view, record.account, asset, day),
                 quote_charges(view, Occasion.EXIT, asset, saved) if is_first else (),
+                tuple([debt for debt in recourse if debt.asset == asset]),
             )
         )
     return positions
@@ -148,7 +155,7 @@ class Statement(Record):
     current: Annotated[Amount, "in the current account, with what was overpaid on closed loans"]
     savings: Annotated[Amount, "without term deposits that have not matured"]
     interest: Annotated[Amount, "not credited yet, after tax"]
-    loans: Annotated[Amount, "the payoff of all loans, charged-off ones included"]
+    loans: Annotated[Amount, "the payoff of all loans, with charged-off ones and debts to guarantors"]
     reversals: Annotated[Amount, "owed for reversed payments"]
     owed_charges: Amount
     exit_charge: Annotated[Amount, "with its tax; it is taken once"]
@@ -196,7 +203,7 @@ def _describe(ctx: QueryContext, member: int, record: Member, position: Position
         current,
         saved,
         interest,
-        loans=sum([debt.amount for debt in position.debts]),
+        loans=sum([debt.amount for debt in (*position.debts, *position.recourse)]),
         reversals=position.claim,
         owed_charges=position.owed_charges,
         exit_charge=sum_items(position.exit_charges),

@@ -18,7 +18,10 @@ from protocol.contracts.ledger.accounts import (
 from protocol.contracts.ledger.books import compute_equity, find_balance, list_balances
 from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.legs import leg
+from protocol.contracts.ledger.liens import LENDING_ID
+from protocol.contracts.loan_debts import count_ended_debts
 from protocol.contracts.members.records import (
+    TIES,
     Member,
     MemberId,
     MemberStatus,
@@ -26,7 +29,7 @@ from protocol.contracts.members.records import (
     get_member,
 )
 from protocol.contracts.members.status import bind, set_shares_paid, unbind
-from protocol.contracts.shares.errors import SharesError
+from protocol.contracts.shares.errors import SharesError, TransferError
 from protocol.contracts.shares.records import (
     ADDRESS_OF,
     BASIS_POINTS,
@@ -114,10 +117,31 @@ def request(ctx: Context, from_: Address, class_: ClassId, shares: SomeShares) -
     member, record = get_by_account(view, from_)
     row, holding = get_class(view, class_), get_holding(view, member, class_)
     check_disposal(record, row, holding, shares)
+    _check_no_loan(ctx, member)
     earliest = holding.since_day + row.terms.redeem_after_days
     if record.status in STAYING and day < earliest:
         fail(SharesError.TOO_SOON, "shares.redeem_after", earliest, day)
     return enqueue(ctx, member, class_, holding, shares)
+
+
+def _is_leaving_with_loan(ctx: Context, member: int) -> bool:
+    """Return whether a member's shares wait for a running loan. They do not wait for a charged-off one."""
+    view = ctx.view
+    if not SharesRules.of(ctx).waits_for_loans or get_member(view, member).status in STAYING:
+        return False
+    loans = TIES.get(view, TIES.key(member, LENDING_ID))
+    return loans is not None and loans.count > count_ended_debts(view, member)
+
+
+def _check_no_loan(ctx: Context, member: int) -> None:
+    if _is_leaving_with_loan(ctx, member):
+        fail(TransferError.IN_DEBT, "shares.debt", None, member)
+
+
+def _list_payable(ctx: Context, number: int, most: int) -> list[tuple[bytes, Request]]:
+    """List the first requests of a class. Those that wait for a loan keep their place and hold up nobody."""
+    rows = REQUESTS.scan(ctx.view, number)
+    return list(islice(((key, row) for key, row in rows if not _is_leaving_with_loan(ctx, row.member)), most))
 
 
 def enqueue(ctx: Context, member: int, class_: int, holding: Holding, shares: int) -> int:
@@ -203,13 +227,8 @@ def _run_tomorrow(ctx: Context, number: int) -> None:
 
 def _redeem_waiting(ctx: Context, number: int, items: int) -> tuple[int, tuple[int, str, int]]:
     """Pay requests in their order: how many shares, and the limit that stopped it."""
-    waiting: list[tuple[bytes, Request]] = []
-    for found in REQUESTS.scan(ctx.view, number):
-        waiting.append(found)
-        if len(waiting) == items:
-            break
     total, limit = 0, (int(SharesError.NO_REQUEST), "shares.queue", number)
-    for key, row in waiting:
+    for key, row in _list_payable(ctx, number, items):
         paid, code, rule = _redeem_some(ctx, number, key, row)
         total += paid
         if paid < row.shares:
@@ -226,7 +245,7 @@ def _redeem_each(ctx: Context, number: int) -> int:
     def pay(key: bytes, row: Request) -> None:
         paid[key], _, _ = _redeem_some(ctx, number, key, row)
 
-    for key, row in list(islice(REQUESTS.scan(view, number), DAILY_ITEMS)):
+    for key, row in _list_payable(ctx, number, DAILY_ITEMS):
         if view.gas_used - begun >= DAILY_GAS:
             break
         step = (REQUEST_GAS_MAX, partial(pay, key, row))
@@ -320,6 +339,7 @@ def _pay(ctx: Context, member: int, number: int, share: ShareClass, price: Price
 def redeem_all(ctx: Context, member: MemberId) -> Shares:
     """Redeem all of a member's shares at once, bypassing the queue and its cap; returns how many."""
     view = ctx.view
+    _check_no_loan(ctx, member)
     waiting = [key for key, _ in REQUESTS.page(view, BY_MEMBER, member)]
     total = 0
     for (_, number), holding in HOLDINGS.page_rows(view, member):

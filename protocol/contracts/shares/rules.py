@@ -24,4 +24,6 @@ class SharesRules(RuleSet, contract=23):
     value_dates = since(4, "Shares count from the value date of their payment, even if it is posted later.")
     reversals = since(4, "The reversal of a payment cancels the shares that it bought.")
 
+    waits_for_loans = since(4, "The shares of a member who leaves are not redeemed while a loan is running.")
+
     TRANSITIONS = ((2, "Both changes also apply to pending requests."),)

@@ -3,9 +3,10 @@
 from dataclasses import replace
 from typing import Final
 
+from protocol.contracts.member_claims import DEBTORS
 from protocol.contracts.teller import claims, debits, deposits, paper, reversals
 from protocol.contracts.teller.errors import ReceiptError, TellerError
-from protocol.contracts.teller.records import DEBITS, DEBTORS, ID, PAPER_RECEIPTS, REVERSALS, SPLITS
+from protocol.contracts.teller.records import DEBITS, ID, PAPER_RECEIPTS, REVERSALS, SPLITS
 from protocol.vm.contract import Contract
 from protocol.vm.events import event_types
 

@@ -42,13 +42,6 @@ class Reversal(Record):
     owed: Annotated[Amount, "what the member had spent of it, and has owed since"]
 
 
-class Debtor(Record):
-    """Members whom a reversal has left with a claim. The amount is that of their account in class 1630."""
-
-    job: Annotated[Uint48, "that collects it every night"]
-    since: Annotated[Uint32, "the day on which the claim arose"]
-
-
 class Leg(Record):
     """A posting of a member's current account."""
 
@@ -101,12 +94,6 @@ PAPER_BY_MEMBER: Final = Index(
 PAPER_RECEIPTS: Final = Table(ID, 122, "paper_receipt", RECEIPT_KEY, PaperReceipt, (PAPER_BY_MEMBER,))
 SPLITS: Final = Table(ID, 1, "split", RECEIPT_KEY, Split)
 REVERSALS: Final = Table(ID, 2, "reversal", RECEIPT_KEY, Reversal)
-DEBTORS_BY_AGE: Final = Index(
-    4, "debtor_by_age", (uint_key("asset", 32), uint_key("since", 32)), lambda key, row: (key[0], row.since)
-)
-DEBTORS: Final = Table(
-    ID, 3, "debtor", (uint_key("asset", 32), data_key("member", 20)), Debtor, (DEBTORS_BY_AGE,)
-)
 
 
 def find_debit(view: View, receipt: ReceiptId) -> Debit | None:

@@ -18,3 +18,8 @@ class TellerRules(RuleSet, contract=34):
         "slip. A withdrawal needs only your signature on that slip, and counts as a payment in their limits.",
         method="enter_paper_deposit",
     )
+    claims_are_debts = since(
+        2,
+        "What a member owes for a reversed payment is taken from savings after 30 days, and gets a loss "
+        "allowance. This also needs version 4 of lending.",
+    )

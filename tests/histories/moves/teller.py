@@ -11,9 +11,9 @@ from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.holds import get_hold
 from protocol.contracts.lending import events as lending
 from protocol.contracts.lending.records import LOANS
-from protocol.contracts.member_claims import count_claim
+from protocol.contracts.member_claims import DEBTORS, count_claim
 from protocol.contracts.savings.records import ACCOUNTS
-from protocol.contracts.teller.records import DEBITS, DEBTORS, PAPER_RECEIPTS, SPLITS
+from protocol.contracts.teller.records import DEBITS, PAPER_RECEIPTS, SPLITS
 from protocol.contracts.teller.reversals import Reversed
 from tests.histories.declare import Moves
 from tests.protocol.founded import DAY

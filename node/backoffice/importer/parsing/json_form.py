@@ -40,6 +40,7 @@ def to_json(
         ],
         "questions": [write(one) for one in reading.questions],
         "answered": [write(one) for one in reading.answered],
+        "optional": [write(one) for one in reading.optional],
         "problems": [write(one) for one in reading.problems],
         "notes": [write(one) for one in reading.notes],
         "skipped": [write(one, "why") for one in reading.skipped],

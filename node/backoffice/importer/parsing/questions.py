@@ -35,6 +35,7 @@ class Findings:
         self.vocabulary = vocabulary
         self.questions: list[Question] = []
         self.answered: list[Question] = []
+        self.optional: list[Question] = []
         self.problems: list[Finding] = []
         self.notes: list[Finding] = []
         self.skipped: list[Finding] = []
@@ -72,6 +73,7 @@ class Findings:
         key: str = "",
         others: Collection[str] = (),
         amounts: Mapping[str, int] | None = None,
+        is_optional: bool = False,
     ) -> Answer | None:
         """Return the answer that was given; without one, record the question.
 
@@ -79,6 +81,7 @@ class Findings:
             about: says what is asked, without its place. An answer holds only while this stays the same.
             value: may change from export to export; then the answer still holds, and that is told.
             key: stands in the id for cells and rows.
+            is_optional: the books can be built without an answer.
         """
         subject = f"{self._make_topic(finding, about)}.{_digest(value)}"
         self._topics[repr((finding.code, about))] += 1
@@ -88,7 +91,7 @@ class Findings:
         )
         answer = self._look_up(question)
         if answer is None:
-            self.questions.append(question)
+            (self.optional if is_optional else self.questions).append(question)
         else:
             self.answered.append(question.with_answer(answer))
         return answer

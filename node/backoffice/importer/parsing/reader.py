@@ -19,6 +19,7 @@ from node.backoffice.importer.parsing.controls import (
     move_owed,
 )
 from node.backoffice.importer.parsing.counted_cash import make_trial_balance
+from node.backoffice.importer.parsing.findings import Choice, Finding
 from node.backoffice.importer.parsing.holdings import add_holdings
 from node.backoffice.importer.parsing.input_files import load_sheets
 from node.backoffice.importer.parsing.layout import HEAD_ROWS, find_layouts
@@ -84,6 +85,7 @@ def read_books(folder: Path, given: ImportOptions, *, only: str | None = None) -
             one.read for one in loans
         )
         assert is_whole or inquiry.problems or inquiry.questions, "what was left out has a finding"
+        has_set_off = bool(loans) and not only and _ask_set_off(inquiry)
         return ParseResult(
             *(given, only, tuple(map(_describe, tables)), tuple(inquiry.questions), tuple(inquiry.answered)),
             *(tuple(inquiry.problems), tuple(inquiry.notes), tuple(inquiry.skipped), tuple(controls)),
@@ -92,6 +94,8 @@ def read_books(folder: Path, given: ImportOptions, *, only: str | None = None) -
             accounts=tuple(accounts),
             budget_lines=tuple(lines),
             totals={of: sum(rows.values()) for of, rows in amounts.items()},
+            optional=tuple(inquiry.optional),
+            has_set_off=has_set_off,
         )
 
 
@@ -191,6 +195,18 @@ def _read_loans(
     for table in _of_kind(tables, Kind.SECURITY):
         security.add_table(table)
     return list(book.running.values())
+
+
+def _ask_set_off(inquiry: Findings) -> bool:
+    text = _(
+        "do the existing loan contracts allow the co-op to take arrears from a borrower's current account? "
+        "Without an answer, they count as not allowing it"
+    )
+    choices = [
+        Choice("yes", _("arrears are taken from the current account when the grace period ends")),
+        Choice("no", _("the current account is left alone until a loan is enforced")),
+    ]
+    return inquiry.ask(Finding("loans.set_off", CellRef(), text), choices, None, is_optional=True) == "yes"
 
 
 def _list_members(inquiry: Findings, register: Register, loans: Sequence[Loan]) -> list[Person]:

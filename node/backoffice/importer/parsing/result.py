@@ -54,6 +54,7 @@ class ParseResult:
         only: the one kind that was read, without control totals.
         answered: the questions that answers.toml settled.
         totals: what the rows sum to, by the names of the control totals.
+        optional: open questions that do not hold up the books.
     """
 
     given: ImportOptions
@@ -70,6 +71,8 @@ class ParseResult:
     accounts: tuple[OldAccount, ...] = ()
     budget_lines: tuple[OldBudgetLine, ...] = ()
     totals: Mapping[str, int] = field(default_factory=dict)
+    optional: tuple[Question, ...] = ()
+    has_set_off: bool = False
 
     @property
     def outcome(self) -> Outcome:
@@ -81,4 +84,6 @@ class ParseResult:
         """Return the books, once all kinds were read and nothing is open."""
         if self.outcome is not Outcome.READY or self.only:
             return None
-        return SourceData(self.given, self.members, self.loans, self.accounts, self.budget_lines)
+        return SourceData(
+            self.given, self.members, self.loans, self.accounts, self.budget_lines, self.has_set_off
+        )

@@ -31,6 +31,7 @@ LOANS_SHOWN: Final = 10
 _BANDS: Final = (0, 30, 60, 90)
 """Last days of the bands in which late loans are summed."""
 TITLES: Final = {
+    "optional": _("Optional questions"),
     "accounts": _("Accounts and their general ledger accounts"),
     "skipped": _("Skipped"),
     "notes": _("Notes"),
@@ -87,6 +88,7 @@ def group_findings(reading: ParseResult) -> dict[str, Sequence[Finding]]:
         "skipped": reading.skipped,
         "notes": reading.notes,
         "answered": reading.answered,
+        "optional": reading.optional,
         "questions": reading.questions,
         "problems": reading.problems,
     }

@@ -33,8 +33,7 @@ from node.gateway.permissions.offices import BANKING
 from node.gateway.schemas import Form
 from node.gateway.service import Call
 from protocol.contracts.ledger.chart import Chart
-from protocol.contracts.member_claims import count_claim
-from protocol.contracts.teller.records import DEBTORS
+from protocol.contracts.member_claims import DEBTORS, count_claim
 from protocol.money import compute_day
 from protocol.vm.view import View
 

@@ -211,7 +211,7 @@ async def get_form(call: Call, params: TermsParams) -> TermsSheet | None:
             return None
         existing = None if params.changes is None else coop.find_existing(form.name, params.changes)
         return TermsSheet(
-            form.extended_by or form.method,
+            form.choose_method(form.list_keys(coop)),
             "" if existing is None else existing.name,
             "" if existing else choose_template(form, params.like, coop),
             [] if existing else list(list_templates(form.name)),

@@ -53,6 +53,7 @@ ReportName: TypeAlias = Literal[
     "balance-sheet",
     "balances",
     "dormant",
+    "guarantor-claims",
     "late-loans",
     "tax",
     "plan",

@@ -60,6 +60,7 @@ export function readingView({ reading, book }) {
     verdict(reading, !!book),
     has('problems') && card(title('problems'), listed(reading, 'problems')),
     has('questions') && card(title('questions'), questionsView(reading, 'questions')),
+    !has('questions') && has('optional') && card(title('optional'), questionsView(reading, 'optional')),
     card(
       reading.title,
       h(

@@ -396,6 +396,12 @@ export const TEXTS = {
   'class.3010': 'Shares',
   secondCashier: 'The deposit is credited once a second officer has counted the cash.',
   lienTerms: 'If you fall behind, the co-op can hold your balances and use them to pay what is overdue.',
+  noLienTerms: 'If you fall behind, the co-op uses your balances only once it enforces the loan.',
+  autopay: 'Repayment of loan {loan}',
+  'autopay.no': 'I pay each instalment myself',
+  'autopay.yes': 'Automatic, until I cancel it',
+  'autopay.start': 'Start automatic repayment',
+  'autopay.cancel': 'Cancel automatic repayment',
 
   // Settings
   profile: 'My details',

@@ -388,6 +388,12 @@ export const TEXTS = {
   'class.3010': '股金',
   secondCashier: '第二人复点后才入账。',
   lienTerms: '如果逾期，本社可以留存您在本社的钱，并用来偿还逾期款项。',
+  noLienTerms: '如果逾期，本社要到强制收回贷款时，才会动用您在本社的钱。',
+  autopay: '{loan}号贷款的还款方式',
+  'autopay.no': '每期自己还',
+  'autopay.yes': '自动还款，可随时取消',
+  'autopay.start': '开通自动还款',
+  'autopay.cancel': '取消自动还款',
 
   // Settings
   profile: '我的资料',

@@ -1,7 +1,12 @@
 // The values that a call would replace, as the chain has them now. Each row names them as the arguments do.
+import { METHODS } from '../calls.js';
 import { ask } from '../rpc.js';
 
-const NEW_LOAN = ['lending.create_product', 'lending.create_product_with_options'];
+const NEW_LOAN = [
+  'lending.create_product',
+  'lending.create_product_with_options',
+  'lending.create_product_with_set_off',
+];
 /** What a loan product without options does; see protocol/contracts/lending/product_options.py. */
 const NO_OPTIONS = {
   dueDay: 0,
@@ -10,6 +15,7 @@ const NO_OPTIONS = {
   topUpFeeBp: 0,
   multipleOf: [],
   lockSavings: false,
+  setOff: true,
 };
 
 /** Null if the query is refused: the reader then sees the new values alone. */
@@ -48,7 +54,10 @@ const CURRENT = {
 export const isReplacement = (call, next) => NEW_LOAN.includes(call?.name) && next?.name === 'lending.close_product';
 
 /** A new loan product with all terms that an old one can have, so that an option that ends is shown too. */
-export const withOptions = ({ values }) => ({ name: NEW_LOAN[1], values: { ...NO_OPTIONS, ...values } });
+export const withOptions = ({ values }) => ({
+  name: NEW_LOAN.filter((one) => one in METHODS).pop(),
+  values: { ...NO_OPTIONS, ...values },
+});
 
 /**
  * @param {import('../calls.js').ReadCall} call
@@ -58,8 +67,8 @@ export const withOptions = ({ values }) => ({ name: NEW_LOAN[1], values: { ...NO
 export async function loadCurrent(call, next) {
   if (!isReplacement(call, next)) return (await CURRENT[call.name]?.(call.values)) ?? null;
   const { product } = next.values;
-  const [terms, options] = await Promise.all(
-    ['lending_product', 'lending_options'].map((one) => read(one, { product })),
+  const [terms, options, setOff] = await Promise.all(
+    ['lending_product', 'lending_options', 'lending_setOff'].map((one) => read(one, { product })),
   );
-  return terms && { ...terms, ...options };
+  return terms && { ...terms, ...options, setOff: setOff ?? true };
 }

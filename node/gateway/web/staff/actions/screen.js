@@ -15,6 +15,7 @@ const WITH_TERMS = {
   'charges.create_charge': 'charge',
   'lending.create_product': 'loan',
   'lending.create_product_with_options': 'loan',
+  'lending.create_product_with_set_off': 'loan',
   'members.define_role': 'office',
   'savings.create_product': 'savings',
   'shares.create_class': 'shares',

@@ -24,6 +24,7 @@ const REPORTS = {
   balances: { group: 'members', scope: ['accounts', 'loans'], of: 'day' },
   'late-loans': { group: 'members', scope: ['loans'], of: 'day' },
   dormant: { group: 'members', scope: ['accounts', 'loans'], of: 'today' },
+  'guarantor-claims': { group: 'members', scope: ['accounts', 'loans'], of: 'today' },
   tax: { group: 'members', scope: ['accounts'], of: 'period' },
   plan: { group: 'members', scope: ['accounts'], of: 'today' },
 };

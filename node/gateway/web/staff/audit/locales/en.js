@@ -98,6 +98,7 @@ export const TEXTS = {
   'audit.rule.lending.days_in_arrears': 'Days in arrears',
   'audit.rule.lending.charged_off_loans': 'Loans written off',
   'audit.rule.lending.loans_paid_by_guarantors': 'Loans paid by guarantors',
+  'audit.rule.lending.reversed_payments': 'Owes for a reversed payment',
   'audit.rule.lending.savings_multiple_bp': 'Debt to savings',
   'audit.rule.lending.guarantors_min': 'Number of guarantors',
   'audit.rule.lending.coverage_bp': 'Security',

@@ -97,6 +97,7 @@ export const TEXTS = {
   'audit.rule.lending.days_in_arrears': '逾期天数',
   'audit.rule.lending.charged_off_loans': '已核销的贷款',
   'audit.rule.lending.loans_paid_by_guarantors': '担保人代偿的贷款',
+  'audit.rule.lending.reversed_payments': '有冲正欠款',
   'audit.rule.lending.savings_multiple_bp': '欠款与存款之比',
   'audit.rule.lending.guarantors_min': '担保人人数',
   'audit.rule.lending.coverage_bp': '担保比例',

@@ -150,6 +150,7 @@ export const TEXTS = {
   'loans.rule.insider': 'Director or committee member',
   'loans.rule.loans': 'Number of loans',
   'loans.rule.loans_paid_by_guarantors': 'Loans paid by guarantors',
+  'loans.rule.reversed_payments': 'Owes for a reversed payment',
   'loans.rule.met': 'met',
   'loans.rule.months': 'Months of membership',
   'loans.rule.referred': 'for the committee to decide',

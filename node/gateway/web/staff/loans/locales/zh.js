@@ -146,6 +146,7 @@ export const TEXTS = {
   'loans.rule.insider': '是理事或审批小组成员',
   'loans.rule.loans': '贷款笔数',
   'loans.rule.loans_paid_by_guarantors': '担保人代还的贷款',
+  'loans.rule.reversed_payments': '有冲正欠款',
   'loans.rule.met': '符合',
   'loans.rule.months': '入社月数',
   'loans.rule.referred': '须人工审批',

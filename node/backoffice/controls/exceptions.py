@@ -21,6 +21,8 @@ from protocol.contracts.controls.counter_records import LetterRestored, LetterSt
 from protocol.contracts.controls.guard import find_control
 from protocol.contracts.controls.key_records import KeysUnconfirmed
 from protocol.contracts.lending import events as lending
+from protocol.contracts.lending.cancellation import DisbursementCancelled
+from protocol.contracts.lending.claim_release import ClaimReleased
 from protocol.contracts.lending.records import ID as LENDING
 from protocol.contracts.members import roles
 from protocol.contracts.members.methods import EstateEvent
@@ -60,6 +62,8 @@ _EVENTS: Final[dict[str, tuple[type[EventRecord], ...]]] = {
         lending.Backdated,
         lending.Rescheduled,
         lending.ChargedOff,
+        DisbursementCancelled,
+        ClaimReleased,
         deposits.CashRefunded,
         teller.Reversed,
         PaperReceiptEntered,

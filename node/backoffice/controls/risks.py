@@ -125,6 +125,9 @@ RISKS: Final = (
     Risk("payments", ("treasury.approve_booking",), DutyKind.JOURNAL_ENTRY, seconds=(BOOKKEEPER,)),
     Risk("payments", ("lending.waive", "charges.waive"), DutyKind.WAIVER, seconds=(LOAN_OFFICER,)),
     Risk("payments", ("teller.enter_paper_withdrawal",), DutyKind.PAYMENT, takes_two=True),
+    Risk(
+        "payments", ("lending.cancel_disbursement",), DutyKind.WAIVER, takes_two=True, seconds=(LOAN_OFFICER,)
+    ),
     Risk("overrides", (LEND_ALONE,), DutyKind.LOAN_OVERRIDE),
     Risk(
         "overrides",

@@ -1,7 +1,8 @@
-"""Which accounts and loans a member's statement covers, and the entries of its loans."""
+"""Which accounts and loans a member's statement covers, and the day on which it can begin."""
 
 from collections.abc import Iterable
 from dataclasses import dataclass, field
+from itertools import takewhile
 from typing import Final
 
 from node.backoffice.counter.accounts import (
@@ -12,12 +13,16 @@ from node.backoffice.counter.accounts import (
     list_loans,
     read_loan,
 )
+from node.backoffice.counter.journal import Books, place_of
 from node.backoffice.counter.transactions import name_account
 from node.common.journal.postings import Posting
 from protocol.contracts.ledger.chart import PostingCode
-from protocol.contracts.lending.records import EVENTS, LOANS, Entry
+from protocol.contracts.lending.records import LOANS
 from protocol.contracts.member_claims import claim_key
+from protocol.contracts.opening import BOOKS
 from protocol.contracts.shares.records import capital_key
+from protocol.contracts.treasury.value_dates import find_value_day
+from protocol.money import compute_day
 from protocol.vm.view import View
 
 STATEMENT_ROWS_MAX: Final = 2_000
@@ -59,11 +64,22 @@ class Coverage:
         others = capital_key(holder.member, holder.asset), claim_key(holder.account, holder.asset)
         return [holder.current_key, *savings, *others]
 
-    def list_loans(self, view: View, days: range, today: int) -> list[tuple[MemberLoan, list[Entry]]]:
-        """List the loans that were paid out by the end of some days, each with its entries of those days."""
+    def list_loans(self, view: View, days: range, today: int) -> list[MemberLoan]:
+        """List the loans that were paid out by the end of some days."""
         loans = [read_loan(view, number, today) for number in sorted(self.loans)]
-        return [
-            (loan, [entry for _, entry in EVENTS.scan(view, loan.loan) if entry.day in days])
-            for loan in loans
-            if loan.start_day < days.stop
-        ]
+        return [loan for loan in loans if loan.start_day < days.stop]
+
+    def find_cut_over(self, books: Books) -> int:
+        """Return the day as of which the member was imported, or 0 for one who had business here before."""
+        firsts = [one for key in self.list_keys(books.view) for one in books.load(key, 1, 1)]
+        first = min(firsts, key=place_of, default=None)
+        if first is None or first.code != PostingCode.BROUGHT_IN:
+            return 0
+        posted = compute_day(first.time, books.utc_offset_seconds)
+        days = [book.day for _, book in BOOKS.scan(books.view) if book.done and book.day <= posted]
+        return find_value_day(books.view, first.account, first.sequence) or max(days, default=posted)
+
+
+def list_imported(books: Books, key: bytes) -> list[Posting]:
+    """List the postings with which an import has opened an account."""
+    return list(takewhile(lambda one: one.code == PostingCode.BROUGHT_IN, books.walk_from_day(key, 0)))

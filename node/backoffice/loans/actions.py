@@ -12,6 +12,8 @@ from protocol import codec
 from protocol.codec import Value
 from protocol.contracts.controls.gate import Attempt
 from protocol.contracts.lending import decisions, repayments
+from protocol.contracts.lending.cancellation import cancel_disbursement
+from protocol.contracts.lending.claim_release import release_claim
 from protocol.contracts.lending.errors import LendingError
 from protocol.contracts.lending.product_records import get_product
 from protocol.contracts.lending.records import get_loan
@@ -37,6 +39,8 @@ def list_actions(at: StateAtTime, loan: int, officer: Address) -> list[str]:
         "reverse": run(repayments.reverse.instruction(loan, 0)) == LendingError.NO_EVENT,
         "waive": run(repayments.waive.instruction(loan, False, 1)) in (Code.OK, LendingError.TOO_MUCH),
         "reschedule": _may_reschedule(at, loan, run),
+        "cancel_disbursement": run(cancel_disbursement.instruction(loan, _ANY_REASON)) == Code.OK,
+        "release_claim": run(release_claim.instruction(loan, 1)) == Code.OK,
         "write_off": run(write_off.instruction(loan, _ANY_REASON)) == Code.OK,
     }
     return [action for action, is_allowed in allowed.items() if is_allowed]

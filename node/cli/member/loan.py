@@ -220,6 +220,30 @@ def _decide(method: str, loan: int, reason: str, dry_run: bool) -> None:
 
 
 @loan_app.command
+def cancel_disbursement(loan: int, /, *, reason: str, dry_run: bool = False) -> None:
+    """Cancel a loan that was paid out by mistake, and refund its fee; a second officer approves.
+
+    Args:
+        loan: Number of the loan.
+        reason: Why you decide so. The ledger keeps only its hash.
+        dry_run: Show what would happen, without signing or sending anything.
+    """
+    act_and_show([("lending.cancel_disbursement", [str(loan), to_hex(hash_reason(reason))])], dry_run=dry_run)
+
+
+@loan_app.command
+def release_claim(loan: int, amount: str, /, *, dry_run: bool = False) -> None:
+    """Release a borrower from some or all of a written-off loan, by a resolution of the board.
+
+    Args:
+        loan: Number of the loan.
+        amount: As in 100 or 100.50.
+        dry_run: Show what would happen, without signing or sending anything.
+    """
+    act_and_show([("lending.release_claim", [str(loan), amount])], dry_run=dry_run)
+
+
+@loan_app.command
 def write_off(loan: int, /, *, reason: str, dry_run: bool = False) -> None:
     """Write off an overdue loan early, as a committee member; it needs a resolution of the board.
 

@@ -81,6 +81,7 @@ CODES: Final = {
     PostingCode.LOAN_FEE_DEFERRED: _("loan {loan}: fee deferred", "posting"),
     PostingCode.LOAN_FEE_EARNED: _("loan {loan}: fee earned", "posting"),
     PostingCode.LOAN_FEE: _("loan {loan}: fee", "posting"),
+    PostingCode.LOAN_FEE_REFUNDED: _("loan {loan} cancelled: fee refunded", "posting"),
     PostingCode.LOAN_SET_OFF: _("savings set off against a loan", "posting"),
     PostingCode.LOAN_RECOVERED: _("loan {loan} paid back after charge-off", "posting"),
     PostingCode.LOAN_SET_OFF_RETURNED: _("loan {loan}: set-off returned", "posting"),

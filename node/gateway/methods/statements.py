@@ -2,9 +2,10 @@
 
 from typing import Any
 
-from node.backoffice.counter.accounts import CURRENT, Holder
+from node.backoffice.counter.accounts import CURRENT, Holder, MemberLoan
 from node.backoffice.counter.journal import DEPOSIT_CODES, ROWS_A_READ, Books
-from node.backoffice.counter.statements import STATEMENT_ROWS_MAX, Coverage
+from node.backoffice.counter.loan_statement import read_loan_period
+from node.backoffice.counter.statements import STATEMENT_ROWS_MAX, Coverage, list_imported
 from node.backoffice.counter.transactions import name_account
 from node.client.exports.descriptions import describe_memo
 from node.common.i18n.message import _
@@ -46,7 +47,10 @@ class ReceiptRef(Form):
 
 
 class PeriodRow(Form):
-    """A posting; `amount` is negative where it lowers the balance. `member` is the payer or payee."""
+    """A posting; `amount` is negative where it lowers the balance. `member` is the payer or payee.
+
+    `valueDay` is the day from which it counts.
+    """
 
     time: int
     label: str
@@ -56,6 +60,7 @@ class PeriodRow(Form):
     reference: str
     amount: str
     balance: str
+    value_day: int
 
 
 class PeriodAccount(Form):
@@ -83,24 +88,43 @@ class LoanStanding(Form):
     days_late: int
 
 
+class PaymentSplit(Form):
+    """What a payment has paid, as of its value date."""
+
+    principal: str
+    interest: str
+    penalty: str
+
+
 class PeriodEntry(Form):
-    """Something that was paid, refunded or waived on a loan."""
+    """Something that was paid, refunded or waived on a loan, with the principal `balance` after it.
+
+    Figures are null where the ledger can no longer work them out.
+    """
 
     day: int
     kind: str
     amount: str
     is_reversed: bool
+    split: PaymentSplit | None
+    balance: str | None
 
 
 class PeriodLoan(Form):
-    """A loan with its entries of the period."""
+    """A loan with its entries of the period by value date, and its principal before and after them."""
 
     loan: LoanStanding
     entries: list[PeriodEntry]
+    opening: str | None
+    closing: str | None
+    is_cancelled: bool
 
 
 class PeriodStatement(Form):
-    """A statement. `name` is null without a member directory; `time` is when it was made."""
+    """A statement. `name` is null without a member directory; `time` is when it was made.
+
+    That of an imported member begins at the cut-over at the earliest, and opens with the imported balances.
+    """
 
     member: int
     name: str | None
@@ -163,20 +187,32 @@ async def get_period(call: Call, params: PeriodParams) -> PeriodStatement:
     with call.view() as view:
         books, keys = open_books(call, view), coverage.list_keys(view)
         count = sum([_count_rows(books, key, days) for key in keys])
-        loans = [
-            PeriodLoan(
-                LoanStanding.of(loan),
-                [PeriodEntry.of(one, kind=EntryKind.words()[one.kind].replace(" ", "_")) for one in entries],
-            )
-            for loan, entries in coverage.list_loans(view, days, today)
-        ]
+        loans, cut_over = coverage.list_loans(view, days, today), coverage.find_cut_over(books)
     if count > STATEMENT_ROWS_MAX:
         raise RpcFailure("rpc.too_large", asked=count, unit="rows", limit=STATEMENT_ROWS_MAX)
-    accounts = [await _show_account(call, key, params) for key in keys]
+    is_imported = 0 < cut_over < days.stop
+    first_day = max(days.start, cut_over) if is_imported else days.start
+    shown = await call.work.collect(_show_loan(call, loan, days) for loan in loans)
+    accounts = [await _show_account(call, key, params, is_imported) for key in keys]
     used = [one for one in accounts if one.kind == CURRENT or one.rows or int(one.opening)]
     await call.service.directory.refresh()
     name = find_names(call, (coverage.holder.account,)).get(coverage.holder.account)
-    return PeriodStatement(params.member, name, days[0], days[-1], call.now(), used, loans)
+    return PeriodStatement(params.member, name, first_day, days[-1], call.now(), used, shown)
+
+
+def _show_loan(call: Call, loan: MemberLoan, days: range) -> PeriodLoan:
+    with call.view() as view:
+        period = read_loan_period(view, loan.loan, days, find_today(call))
+    entries = [
+        PeriodEntry.of(
+            line.entry,
+            kind=EntryKind.words()[line.entry.kind].replace(" ", "_"),
+            split=line.split and PaymentSplit.of(line.split),
+            balance=line.balance,
+        )
+        for line in period.lines
+    ]
+    return PeriodLoan.of(period, loan=LoanStanding.of(loan), entries=entries)
 
 
 async def _find_coverage(call: Call, params: PeriodParams, first_day: int) -> Coverage:
@@ -197,7 +233,7 @@ def _count_rows(books: Books, key: bytes, days: range) -> int:
     return books.find_day(key, days.stop) - books.find_day(key, days.start)
 
 
-async def _show_account(call: Call, key: bytes, params: PeriodParams) -> PeriodAccount:
+async def _show_account(call: Call, key: bytes, params: PeriodParams, is_imported: bool) -> PeriodAccount:
     name = AccountName.from_key(key)
     wanted = StatementParams(
         address=call.name(name.owner),
@@ -208,9 +244,16 @@ async def _show_account(call: Call, key: bytes, params: PeriodParams) -> PeriodA
         to_day=params.to_day,
     )
     period, place = await load_period(call, wanted)
-    rows = await call.work.collect(_show_row(call, posting, place) for posting in period.postings)
     with call.view() as view:
-        return PeriodAccount(*name_account(view, key), str(period.opening), str(period.closing), rows)
+        target, imported = (
+            name_account(view, key),
+            list_imported(open_books(call, view), key) if is_imported else [],
+        )
+    begin = place.begin_of(period.days.first or 0)
+    opening = period.opening + sum([one.signed for one in imported if one.time >= begin])
+    postings = [one for one in period.postings if one.sequence > len(imported)]
+    rows = await call.work.collect(_show_row(call, posting, place) for posting in postings)
+    return PeriodAccount(*target, str(opening), str(postings[-1].balance if postings else opening), rows)
 
 
 def _show_row(call: Call, posting: Posting, place: ExportContext) -> PeriodRow:
@@ -218,7 +261,10 @@ def _show_row(call: Call, posting: Posting, place: ExportContext) -> PeriodRow:
     with call.view() as view:
         reference = show_reference(call, open_books(call, view), posting)
         other = find_other_member(view, posting)
-    return PeriodRow(posting.time, label, memo, other, *reference, str(posting.signed), str(posting.balance))
+    value_day = posting.value_day or compute_day(posting.time, place.utc_offset_seconds)
+    return PeriodRow(
+        posting.time, label, memo, other, *reference, str(posting.signed), str(posting.balance), value_day
+    )
 
 
 METHODS: tuple[Method[Any], ...] = (

@@ -142,6 +142,7 @@ class PostingCode(Choice):
     LOAN_FEE_DEFERRED: Final = 3114
     LOAN_FEE_EARNED: Final = 3116
     LOAN_FEE: Final = 3122
+    LOAN_FEE_REFUNDED: Final = 3124
     LOAN_SET_OFF: Final = 3130
     LOAN_RECOVERED: Final = 3132
     LOAN_PROCEEDS_REST: Final = 3134

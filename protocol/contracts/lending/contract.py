@@ -8,7 +8,9 @@ from protocol.contracts.ledger.liens import CLAIM_ALLOWANCES, CREDITED, LIENS, L
 from protocol.contracts.lending import (
     applications,
     autopay,
+    cancellation,
     checkpoints,
+    claim_release,
     clearing,
     collection,
     courses,
@@ -37,6 +39,7 @@ from protocol.contracts.lending import (
 )
 from protocol.contracts.lending.early_payments import INTENTS
 from protocol.contracts.lending.errors import (
+    CancellationError,
     ClearingError,
     DecisionError,
     LendingError,
@@ -258,6 +261,8 @@ VERSION_4: Final = dataclasses.replace(
         autopay.start_autopay,
         autopay.cancel_autopay,
         debtors_job.collect_debts,
+        cancellation.cancel_disbursement,
+        claim_release.release_claim,
     ),
     queries=(
         *VERSION_3.queries,
@@ -266,9 +271,11 @@ VERSION_4: Final = dataclasses.replace(
     events=(
         *VERSION_3.events,
         *event_types(autopay.AutopayStarted, autopay.AutopayCancelled),
+        *event_types(cancellation.DisbursementCancelled, claim_release.ClaimReleased),
     ),
     errors=(
         *VERSION_3.errors,
+        *CancellationError.types(),
         *ClearingError.types(),
     ),
     tables=(
@@ -281,6 +288,8 @@ VERSION_4: Final = dataclasses.replace(
         debts.KEPT_RECOURSE,
         set_off.LAST_SET_OFFS,
         debtors.REVIEW,
+        cancellation.CANCELLATIONS,
+        claim_release.CLAIM_RELEASES,
         payments.PAYMENTS,
         clearing.UNCLEARED_PAYMENTS,
         clearing.UNCLEARED_DEPOSITS,

@@ -112,6 +112,27 @@ class DecisionError(ContractError):
     # fmt: on
 
 
+class CancellationError(ContractError):
+    """Why a loan cannot be cancelled, or a claim cannot be released (version 4)."""
+
+    # fmt: off
+    NOT_CANCELLABLE = (3190, Retry.NEVER,
+        ("A loan can be cancelled only within 31 days, while it has no payments or waivers and its terms and "
+         "charges are unchanged. A top-up or an imported loan cannot be cancelled.",
+         "Reverse its payments first, or have the loan paid off and refund the fee by a journal entry."),
+        ("贷款只能在放款后 31 天内撤销，且须没有还款或减免、条款和收费未变。续贷和导入的贷款不能撤销。",
+         "请先冲正还款；或由借款人结清，再用手工分录退还手续费。"))
+    MONEY_GONE = (3191, Retry.LATER,
+        ("The money of this loan is no longer available in the borrower's current account.",
+         "Ask the borrower to put it back there, and try again."),
+        ("这笔贷款的款项已不在借款人的可用余额里。", "请借款人存回后再试。"))
+    ABOVE_CLAIM = (3192, Retry.CHANGE,
+        ("The co-op does not claim so much on this loan.",
+         "Release no more than is owed to the co-op. What guarantors have paid stays owed to them."),
+        ("本社对这笔贷款没有这么多债权。", "免除金额不能超过欠本社的款项。担保人代偿的部分仍须归还担保人。"))
+    # fmt: on
+
+
 class TopUpError(ContractError):
     """Why a loan cannot replace others (version 3)."""
 

@@ -119,14 +119,15 @@ def count_late_tomorrow(book: Book) -> int:
 def pay_and_split(book: Book, amount: int, excess: Excess, payment: Payment) -> Payment:
     """Pay on a book; returns the payment's record with the interest and penalties that it pays."""
     state = book.state
-    interest, penalty = state.interest_paid + _count_interest_ahead(book), state.penalty_paid
+    interest, penalty = state.interest_paid + count_interest_ahead(book), state.penalty_paid
     book.pay(amount, excess)
     penalty = min(state.penalty_paid - penalty, amount)
-    interest = max(state.interest_paid + _count_interest_ahead(book) - interest, 0)
+    interest = max(state.interest_paid + count_interest_ahead(book) - interest, 0)
     return replace(payment, interest=min(interest, amount - penalty), penalty=penalty)
 
 
-def _count_interest_ahead(book: Book) -> int:
+def count_interest_ahead(book: Book) -> int:
+    """Return how much of the money that waits for coming instalments will pay their interest."""
     n, left, interest = book.state.due_n, book.state.advance, 0
     while left > 0 and n < book.loan.rows:
         row = book.row(n)

@@ -7,7 +7,7 @@ from protocol.contracts.lending.posting import open_book
 from protocol.contracts.lending.product_options import OPTIONS
 from protocol.contracts.lending.product_records import PRODUCTS, EarlyRule, get_product
 from protocol.contracts.lending.queries import query_offer
-from protocol.contracts.lending.records import LOANS, PLANS, LoanStatus, get_state
+from protocol.contracts.lending.records import CLAIMS, LOANS, PLANS, LoanStatus, get_state
 from protocol.contracts.lending.rules import LendingRules
 from protocol.contracts.periods import Unit
 from protocol.contracts.security.records import list_guarantees
@@ -258,6 +258,21 @@ def write_off(history):
         number, loan, _ = found
         if _open_book(history, number, loan).days_late():
             history.call("lending.write_off", by=history.officer("credit"), loan=number)
+
+
+@moves.add("cancel_disbursement", weight=0.4)
+def cancel_disbursement(history):
+    if found := history.pick_row(LOANS, where=lambda loan: loan.is_open and history.today - loan.start < 40):
+        number, loan = found
+        history.fund(history.account_of(loan.member), loan.principal)
+        history.call("lending.cancel_disbursement", by=history.officer("credit"), loan=number)
+
+
+@moves.add("release_claim", weight=0.3)
+def release_claim(history):
+    if found := history.pick_row(CLAIMS, where=lambda claim: claim.left):
+        number, claim = found
+        history.call("lending.release_claim", loan=number, amount=history.pick(1, claim.left))
 
 
 @moves.add("waive_outage", weight=0.1)

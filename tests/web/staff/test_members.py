@@ -6,6 +6,7 @@ import re
 import pytest
 
 from node.client.directory_calls import read_calls
+from node.common.journal.postings import format_day
 from node.wallet.activation import derive_letter_key, letter_policy, parse_code
 from tests.node.counter_scene import SAVINGS_BOOK
 from tests.node.staffed_office import MEMBERS, who
@@ -185,6 +186,33 @@ def test_a_member_with_a_phone_and_one_with_only_a_letter_withdraw_from_savings(
     assert coop.ask("assets", "cashier", who("teller").address, 1).float == 5_200_00
     rehema.go("statement")
     rehema.see("Rehema Cherupai", "Savings Book, account 2", "Closing balance 800.00 10,000.00 9,200.00")
+    correct_receipts(office, teller)
+
+
+def correct_receipts(office, teller):
+    """Reverse Rehema's withdrawal, and enter her paper receipts of an outage."""
+    teller.go("till")
+    teller.see("Transfer of 5,000.00, without cash")
+    teller.click("Reverse")
+    teller.fill("Reason", "mistyped")
+    teller.click("Continue")
+    teller.sign("the withdrawal of 800.00 KES", "Current account 0.00 → 800.00", button="File for approval")
+    approve_request(office, "treasurer")
+    yesterday = format_day(office.coop.today - 1)
+    teller.go("members/7")
+    teller.click("Enter a paper receipt")
+    fill_in(teller, cash="2,000", slip="P-1", slipDay=yesterday)
+    inspect(teller, "paper-deposit")
+    teller.click("Review deposit")
+    teller.sign("Enter paper receipt P-1", "Current account 2,000.00", button="File for approval")
+    approve_request(office, "treasurer")
+    teller.click("Withdraw", "Enter a paper receipt")
+    fill_in(teller, sum="300", slip="P-2", slipDay=yesterday)
+    teller.click("Review withdrawal")
+    teller.sign("300.00 KES paid to Rehema Cherupai (no. 7) from Current account", button="File for approval")
+    approve_request(office, "treasurer")
+    teller.go("till")
+    teller.see("Cash paid in earlier, on paper (1) 2,000.00", "Closing balance 7,700.00")
 
 
 def test_a_death_is_recorded_the_teller_sees_it_and_the_estate_is_opened(office, tmp_path):

@@ -147,13 +147,14 @@ def test_a_large_deposit_waits_for_its_count_and_a_deposit_to_the_wrong_member_i
     teller.click("Reverse")
     teller.fill("Reason", "<i>wrong</i> member")
     teller.click("Continue")
+    teller.see("Current account 11,200.00 → 10,000.00")
     teller.sign("filed for approval", "1,200.00 KES for Rehema Cherupai", button="File for approval")
     (filed,) = coop.ask("controls", "requests", None)
     assert coop.approve(who("teller"), filed.request).code != 0 and coop.free(who("rehema")) == 22.4
     approve_request(office, "treasurer")
     teller.see(": <i>wrong</i> member", "−1,200.00", "Cash deposit to Current account Reversed")
     teller.click("Reprint")
-    assert re.search("Copy · Reversed .* This deposit was reversed: <i>wrong</i> member", teller.printed())
+    assert re.search("Copy · Reversed .* This receipt was reversed: <i>wrong</i> member", teller.printed())
     take_cash(teller, 8, "1,200")
     assert read_till(office) == 31_200_00
     for member, totals in ((7, "1,200.00 1,200.00 10,000.00"), (8, "0.00 1,200.00 11,200.00")):

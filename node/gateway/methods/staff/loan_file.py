@@ -26,6 +26,7 @@ from node.gateway.schemas import Form
 from node.gateway.service import Call
 from protocol.contracts.lending import records as loans
 from protocol.contracts.lending.book import Book
+from protocol.contracts.lending.cancellation import is_cancelled
 from protocol.contracts.lending.decisions import is_for_members
 from protocol.contracts.lending.overrides import get_overridden
 from protocol.contracts.lending.pay_days import apply_loan_pay_day
@@ -127,7 +128,8 @@ class LoanRequest(Form):
 class LoanFile(Form):
     """All about a loan. `schedule` is an estimate until it is paid out, and only then is there a `due`.
 
-    `actions` are what the caller may start now: approve, reject, reschedule, waive, reverse or write_off.
+    `actions` are what the caller may start now: approve, reject, reschedule, waive, reverse, write_off,
+    cancel_disbursement or release_claim. `claim` is what the co-op is still owed after a write-off.
     `asksRows` are the instalments of the borrower's request for a new schedule, or 0. `overridden` are the
     rules that its approval overrode.
     """
@@ -148,6 +150,8 @@ class LoanFile(Form):
     requests: list[LoanRequest]
     notes: list[LoanNote]
     actions: list[str]
+    claim: str
+    is_cancelled: bool
 
 
 class SchedulePreview(Form):
@@ -176,7 +180,7 @@ async def get_file(call: Call, params: LoanFileParams) -> LoanFile:
         view, loan = at.view, get_loan(at.view, number)
         book, plan = open_if_disbursed(view, number, at.today), loans.PLANS.get(view, loans.PLANS.key(number))
         approvers = [loans.APPROVALS.parts(key)[1] for key, _ in loans.APPROVALS.scan(view, number)]
-        proof = call.caller.proof
+        proof, claim = call.caller.proof, loans.CLAIMS.get(view, loans.CLAIMS.key(number))
         return LoanFile(
             loan=show_loan(call, view, number, at.today),
             borrower=_show_borrower(call, view, loan.member),
@@ -194,6 +198,8 @@ async def get_file(call: Call, params: LoanFileParams) -> LoanFile:
             requests=list(_list_requests(at, number)),
             notes=list_loan_notes(call, view, number),
             actions=[] if proof is None else list_actions(at, number, proof.address),
+            claim=str(0 if claim is None else claim.left),
+            is_cancelled=is_cancelled(view, number),
         )
 
 
@@ -212,7 +218,9 @@ def _appraise(call: Call, at: StateAtTime, number: int, loan: Loan) -> Appraisal
 
 def _show_borrower(call: Call, view: View, member: int) -> LoanBorrower:
     row, numbers = get_member(view, member), call.service.waiting.loans_by_member.numbers.get(member, [])
-    repaid = sum(get_loan(view, one).status == LoanStatus.CLOSED for one in numbers)
+    repaid = sum(
+        get_loan(view, one).status == LoanStatus.CLOSED and not is_cancelled(view, one) for one in numbers
+    )
     phone = find_contact(call, view, member).phone
     return LoanBorrower(choice_json(MemberStatus, row.status), phone, row.joined_day, repaid)
 

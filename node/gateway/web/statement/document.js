@@ -124,38 +124,57 @@ function accountSection(account, { firstDay, lastDay }) {
     return h(
       'tr',
       h('td.day', date(row.time)),
+      h('td.day', dateOfDay(row.valueDay, 'short')),
       h('td', describe(row)),
       h('td.day', row.receipt ? receiptNumber(row.receipt) : row.reference),
       [change < 0n ? -change : null, change < 0n ? null : change, row.balance].map(cell),
     );
   };
   const edge = (day, key, ...amounts) =>
-    h('tr', h('td.day', dateOfDay(day)), h('td', { colspan: 2 }, t(key)), amounts.map(cell));
+    h('tr', h('td.day', { colspan: 2 }, dateOfDay(day)), h('td', { colspan: 2 }, t(key)), amounts.map(cell));
   const title = account.kind === 'savings' ? t('statement.numbered', account) : accountName(account);
   return h(
     'section',
     h('h2', title),
     table(
       title,
-      ['date', 'description', 'reference', 'out', 'in', 'balance'],
-      3,
+      ['date', 'valueDate', 'description', 'reference', 'out', 'in', 'balance'],
+      4,
       [edge(firstDay, 'statement.opening', null, null, opening), rows.map(line)],
       edge(lastDay, 'statement.closing', moneyOut(rows), moneyIn(rows), closing),
     ),
   );
 }
 
-function loanSection({ loan, entries }, { time }) {
-  const title = accountName({ kind: 'loan', number: loan.loan, name: loan.name });
-  const line = ({ day, kind, amount: paid, isReversed }) => {
+function loanTable(title, { loan, entries, opening, closing }, { firstDay, lastDay }) {
+  const line = ({ day, kind, amount: paid, isReversed, split, balance }) => {
     const text = t(`statement.entry.${kind}`);
+    const parts = ['penalty', 'interest', 'principal'].map((key) => (split && BigInt(split[key])) || null);
     return h(
       'tr',
       h('td.day', dateOfDay(day)),
       h('td', isReversed ? t('statement.reversed', { text }) : text),
-      cell(paid),
+      [paid, ...parts, balance].map(cell),
     );
   };
+  const edge = (day, key, balance) =>
+    h('tr', h('td.day', dateOfDay(day)), h('td', { colspan: 5 }, t(`statement.${key}`)), cell(balance));
+  const first =
+    loan.startDay >= firstDay ? edge(loan.startDay, 'paidOut', opening) : edge(firstDay, 'opening', opening);
+  const isWrittenOff = ['charged_off', 'recovered'].includes(loan.status);
+  return table(
+    title,
+    ['valueDate', 'description', 'amount', 'penalty', 'interest', 'principal', 'balance'],
+    2,
+    [first, entries.map(line)],
+    edge(lastDay, isWrittenOff ? 'beforeWriteOff' : 'closing', closing),
+  );
+}
+
+function loanSection(period, statement) {
+  const [{ loan }, { time }] = [period, statement];
+  const title = accountName({ kind: 'loan', number: loan.loan, name: loan.name });
+  if (period.isCancelled) return h('section', h('h2', title), h('p', t('statement.cancelled')));
   const gaps = { day: date(time), principal: amount(loan.principalOut), payoff: amount(loan.payoff) };
   return h(
     'section',
@@ -165,9 +184,7 @@ function loanSection({ loan, entries }, { time }) {
       t(BigInt(loan.payoff) ? 'statement.owed' : 'statement.repaid', gaps),
       loan.daysLate > 0 && [' ', h('b', t('statement.overdue', { sum: amount(loan.due), n: loan.daysLate }))],
     ),
-    entries.length
-      ? table(title, ['date', 'description', 'amount'], 2, entries.map(line))
-      : h('p', t('statement.noPayments')),
+    loanTable(title, period, statement),
   );
 }
 

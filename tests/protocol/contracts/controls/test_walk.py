@@ -106,6 +106,7 @@ WITHOUT_EXAMPLE = {
     "credit.attest": "as credit.answer",
     "directory.attach": "any officer files a note, which the tests of the directory try for each",
     "directory.erase": "it needs a member who left years ago; the tests of the directory try it",
+    "lending.cancel_disbursement": "it needs a new loan; test_loan_cancellation.py tries it with one officer",
     "lending.call_in": "the loan officer acts on a margin call that the contract has found",
     "members.admit": "a director confirms an applicant who meets the rules, which only producers ask for",
     "members.reactivate": "it needs a dormant account; test_dormancy.py tries it with one teller",

@@ -14,6 +14,7 @@ const KINDS = {
   'teller.confirm': 'count',
   'assets.confirm_cash': 'count',
   'lending.reverse': 'correction',
+  'lending.cancel_disbursement': 'correction',
   'lending.backdate': 'correction',
   'lending.grant_plan': 'correction',
   'lending.reschedule': 'correction',

@@ -133,3 +133,22 @@ export function askToWriteOff(file) {
   const items = () => [describeLoan(loan), more(), noteField('why', t('loans.reason'))];
   openForm(t('loans.do.write_off'), () => form(items(), t('continue'), writeOff));
 }
+
+/** @param {any} file the answer of `staff_getLoan` */
+export function askToCancel(file) {
+  const more = () => h('p', t('loans.cancel.note'));
+  const makeCall = (reason) => ['lending.cancel_disbursement', { loan: file.loan.loan, reason }];
+  const cancel = () => sign(file, makeCall, { more, isReasonNeeded: true });
+  const items = () => [describeLoan(file.loan), more(), noteField('why', t('loans.reason'))];
+  openForm(t('loans.do.cancel_disbursement'), () => form(items(), t('continue'), cancel));
+}
+
+/** @param {any} file the answer of `staff_getLoan` */
+export function askToRelease(file) {
+  const more = () => h('p', t('loans.release.note', { sum: price(file.claim) }));
+  const release = (values) =>
+    sign(file, () => ['lending.release_claim', { loan: file.loan.loan, amount: values.amount }], { more });
+  const items = () => [describeLoan(file.loan), more(), amountField('amount', t('loans.amount')), reasonField()];
+  write('amount', plainAmount(file.claim));
+  openForm(t('loans.do.release_claim'), () => form(items(), t('continue'), release));
+}

@@ -8,7 +8,15 @@ import { badge, banner, head, keyFigure, panel, split } from '../parts.js';
 import { person, personText } from '../people.js';
 import { mayOpen } from '../screens.js';
 import { ruleName } from './appraisal.js';
-import { askToReschedule, askToReverse, askToWaive, askToWriteOff, requestBanner } from './corrections.js';
+import {
+  askToCancel,
+  askToRelease,
+  askToReschedule,
+  askToReverse,
+  askToWaive,
+  askToWriteOff,
+  requestBanner,
+} from './corrections.js';
 import { describeTerm, instalment, securityTable, statusBadge } from './labels.js';
 import { askForNote, mayAddNotes, noteList } from './notes.js';
 
@@ -128,9 +136,11 @@ export function loanFile(file) {
   return [
     head(
       t('loans.titled', { n: loan.loan, product: loan.productName }),
-      statusBadge(loan.status),
+      statusBadge(file.isCancelled ? 'cancelled' : loan.status),
       h('a.button.quiet', { href: '#loans' }, t('loans.all')),
       total([due.waivableInterest, due.waivablePenalties]) > 0n && offer('waive', askToWaive),
+      offer('cancel_disbursement', askToCancel),
+      offer('release_claim', askToRelease),
       offer('write_off', askToWriteOff),
       offer('reschedule', askToReschedule, asksRows ? 'main' : 'second'),
     ),

@@ -16,6 +16,7 @@ const TONES = {
   charged_off: 'bad',
   withdrawn: 'plain',
   lapsed: 'plain',
+  cancelled: 'plain',
   closed: 'plain',
   replaced: 'plain',
 };

@@ -285,7 +285,11 @@ class Founded(World):
 
 @cache
 def _staff(kind, form, size):
-    coop = Founded(kind, size, form=form)
+    return add_officers(Founded(kind, size, form=form))
+
+
+def add_officers(coop):
+    """Elect and appoint the officers that `staffed` describes; returns the co-op."""
     members = coop.members
     coop.supervisor, coop.treasurers, coop.committee = members[5], members[6:9], members[9:12]
     coop.loan_officers, coop.valuer = members[12:14], members[14]

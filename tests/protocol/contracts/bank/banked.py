@@ -32,7 +32,11 @@ NUMBER = "DE02000000000000001000"
 
 @cache
 def _bank(kind):
-    coop = staffed(kind)
+    return add_bank(staffed(kind))
+
+
+def add_bank(coop):
+    """Appoint a bookkeeper and link an account, as `banked` describes; returns the co-op."""
     coop.bookkeeper = coop.members[15]
     coop.checked(coop.directors[-1], c("members.grant_role", coop.bookkeeper, "bookkeeper", 0))
     link(coop, start_day=coop.today - 1)

@@ -113,6 +113,7 @@ LATER_VERSIONS: Final[tuple[Contract, ...]] = (
     shares.VERSION_4,
     lending.VERSION_4,
     teller.VERSION_2,
+    surplus.VERSION_3,
 )
 """Oldest first; also the first version of a contract that the first release lacked. A chain runs one when its
 founding document pins it, or once it has decided it."""

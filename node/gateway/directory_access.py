@@ -4,8 +4,7 @@ from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 from typing import Final
 
-from node.backoffice.audit.finding_text import FINDING_TOPIC
-from node.backoffice.directory.items import Document, Item
+from node.backoffice.directory.items import FINDING_TOPIC, Document, Item
 from node.backoffice.directory.reading import Files, find_document, list_directory_nodes
 from node.backoffice.directory.search import SearchIndex
 from node.common.rpc_errors import RpcFailure

@@ -1,14 +1,16 @@
 """The trial balance of any days: the journal added up, and held against the totals of the state."""
 
+from collections import Counter
 from typing import Final, NamedTuple
 
+from node.backoffice.accounting.adjusting_entries import list_adjusting_entries, sum_unreversed
 from node.backoffice.accounting.source import Source, refuse
 from node.backoffice.risk.day_balances import Sums
 from node.client.exports.beancount import name_asset, name_class_account, quote
 from node.client.exports.class_names import name_class
 from node.client.exports.report_table import Cell, Table, make_columns
 from node.common.i18n.message import _
-from node.common.journal.postings import format_day
+from node.common.journal.postings import class_of, format_day
 
 _COLUMNS: Final = make_columns(
     class_=_("class", "column of a trial balance"),
@@ -61,6 +63,23 @@ def sum_journal(source: Source) -> list[ClassRow]:
     return [row for row in rows if row.opening or row.debits or row.credits]
 
 
+def sum_adjusted(source: Source) -> list[ClassRow]:
+    """Add up the journal as `sum_journal` does, together with the adjusting entries of the cut-off."""
+    opening, debits, credits = Counter[int](), Counter[int](), Counter[int]()
+    for row in sum_journal(source):
+        opening[row.class_], debits[row.class_], credits[row.class_] = row[1:]
+    if source.days.first:
+        eve = min(source.first_day - 1, source.last_day)
+        for (__, account), debit in sum_unreversed(source.books, source.asset, eve).items():
+            opening[class_of(account)] += debit
+    for entry in list_adjusting_entries(source, source.asset):
+        (credits if entry.is_credit else debits)[class_of(entry.account)] += entry.amount
+    return [
+        ClassRow(one, opening[one], debits[one], credits[one])
+        for one in sorted({*opening, *debits, *credits})
+    ]
+
+
 def tabulate_trial_balance(source: Source, classes: list[ClassRow]) -> Table:
     """Return the trial balance with its sums, which are 0 for both balances."""
     tr, rows = source.place.tr, list[tuple[Cell, ...]]()
@@ -70,7 +89,7 @@ def tabulate_trial_balance(source: Source, classes: list[ClassRow]) -> Table:
         totals = [total + amount for total, amount in zip(totals, amounts, strict=True)]
         rows.append((row.class_, name_class(row.class_, tr), *map(source.figure, amounts)))
     rows.append((None, tr("total"), *map(source.figure, totals)))
-    return Table(tr("Trial balance"), _COLUMNS, rows)
+    return Table(tr("Trial balance"), _COLUMNS, rows, is_by_posting_day=True)
 
 
 def format_beancount(source: Source, rows: list[ClassRow]) -> str:

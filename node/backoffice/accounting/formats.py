@@ -11,6 +11,7 @@ from node.backoffice.accounting import (
     guarantor_claims,
     journals,
     member_lists,
+    posted_later,
     saft,
     year_results,
 )
@@ -49,6 +50,7 @@ def write_table(tabulate: Callable[[Source], Table], form: str, source: Source) 
     about: list[tuple[str, Cell]] = [(tr("currency"), source.place.asset(source.asset).symbol)]
     about += [] if source.days.first is None else [(tr("first day"), date_of(source.days.first))]
     about += [(tr("last day"), date_of(source.last_day))]
+    about += posted_later.list_remarks(source) if table.is_by_posting_day else []
     return Written(xlsx.write_table(counted, source.place, about), count)
 
 
@@ -57,7 +59,7 @@ def _as_tables(tabulate: Callable[[Source], Table]) -> dict[str, Writer]:
 
 
 def _tabulate_journal(source: Source) -> Table:
-    return tabulate_journal(journals.load_moves(source), journals.name_owners(source))
+    return tabulate_journal(journals.load_entries(source), journals.name_owners(source))
 
 
 def _tabulate_statement(source: Source) -> Table:
@@ -81,8 +83,8 @@ def _write_trial_balance(write: Callable[[Source, list[ClassRow]], str], source:
 
 
 def _write_saft(source: Source) -> Written:
-    """Write all postings with balances by the day of posting, so that the two agree."""
-    return Written(*saft.format_saft(source, class_sums.sum_journal(source), journals.load_moves(source)))
+    """Write all entries with the balances that they add up to, so that the two agree."""
+    return Written(*saft.format_saft(source, class_sums.sum_adjusted(source), journals.load_entries(source)))
 
 
 _OF_ALL_POSTINGS: Final[dict[str, Writer]] = {
@@ -95,6 +97,7 @@ TABLES: Final[dict[str, Callable[[Source], Table]]] = {
     "trial-balance": lambda source: class_sums.tabulate_trial_balance(source, load_trial_balance(source)),
     "results": year_results.tabulate_results,
     "balance-sheet": year_results.tabulate_balance_sheet,
+    "posted-later": posted_later.tabulate_posted_later,
     "balances": member_lists.tabulate_balances,
     "dormant": dormant_list.tabulate_dormant,
     "guarantor-claims": guarantor_claims.tabulate_guarantor_claims,

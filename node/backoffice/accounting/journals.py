@@ -11,10 +11,13 @@ from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from functools import cache
+from heapq import merge
 from itertools import islice
 from typing import Final
 
+from node.backoffice.accounting.adjusting_entries import list_adjusting_entries, sum_unreversed
 from node.backoffice.accounting.source import Source, date_of, refuse
+from node.backoffice.accounting.voucher_texts import VoucherTexts
 from node.client.exports.class_names import name_class
 from node.client.exports.descriptions import describe, describe_memo, name_party
 from node.client.exports.remarks import add_remarks, add_value_days, shorten_receipt
@@ -76,7 +79,22 @@ def load_moves(source: Source, is_wanted: Callable[[Posting], bool] | None = Non
             _("the period has more than {most:,} entries.", most=most),
             _("choose a shorter period"),
         )
-    return _add_remarks(source, moves)
+    return list(map(VoucherTexts(source).add_memo, _add_remarks(source, moves)))
+
+
+def load_entries(source: Source) -> list[Posting]:
+    """Load the movements together with the adjusting entries of each year's cut-off.
+
+    Raises:
+        OperationError: as `load_moves`.
+    """
+    moves = load_moves(source)
+    adjusting = [list_adjusting_entries(source, asset) for asset in _list_assets(source)]
+    return list(merge(moves, *adjusting, key=lambda entry: entry.time))
+
+
+def _list_assets(source: Source) -> list[int]:
+    return [source.asset] if source.options.currency else list(source.place.assets)
 
 
 def load_journal(source: Source) -> Journal:
@@ -87,13 +105,16 @@ def load_journal(source: Source) -> Journal:
 
     Cost: also reads every account, and the movements after the last day.
     """
-    moves, state, asset = load_moves(source), source.books.state, _encode_asset(source)
+    moves, state, asset = load_entries(source), source.books.state, _encode_asset(source)
     closings: dict[bytes, int] = defaultdict(int)
     for key, value in state.scan(ACCOUNT.prefix):
         account = key[len(ACCOUNT.prefix) :]
         if account.startswith(asset, 22):
             closings[account] = compute_balance(account, 1, 0) * read_record(account, value).balance
     _take_back(closings, _walk_moves(source, range(_find_heights(source).stop, state.height + 1)))
+    for number in _list_assets(source):
+        for (__, account), debit in sum_unreversed(source.books, number, source.last_day).items():
+            closings[account] += debit
     return Journal(moves, _take_back(closings.copy(), moves), closings)
 
 
@@ -153,7 +174,8 @@ def tabulate_ledger(source: Source) -> Table:
 
     def walk_rows(account: bytes) -> Iterator[tuple[Cell, ...]]:
         class_, balance = AccountName.from_key(account).class_, journal.openings[account]
-        head = (class_, name_class(class_, tr), place.account(account), name_party(account, place))
+        name = source.account_names.get(account) or name_class(class_, tr)
+        head = (class_, name, place.account(account), name_party(account, place))
 
         def edge(day: int, words: str) -> tuple[Cell, ...]:
             return *head, date_of(day), None, words, None, None, None, source.figure(balance), None, None

@@ -144,7 +144,8 @@ def tabulate_plan(source: Source) -> Table:
     """
     books, (number, plan) = source.books, _find_plan(source)
     books.check_journal(plan.first_day - 1)
-    payout = compute_list(books.store, plan.terms, Year(plan.first_day, books.genesis.utc_offset_seconds))
+    year = Year(plan.first_day, books.genesis.utc_offset_seconds, surplus.is_dated(books.view, number))
+    payout = compute_list(books.store, plan.terms, year)
     if plan.summary not in (None, payout.summary):
         raise refuse(
             "export.differs",

@@ -7,11 +7,13 @@ import re
 import xml.etree.ElementTree as ET
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
+from itertools import groupby
 from pathlib import Path
-from typing import Final
+from typing import Final, TypeAlias
 
 from node.backoffice.accounting.class_sums import ClassRow
 from node.backoffice.accounting.source import Source, refuse
+from node.client.exports.adjustments import is_adjustment
 from node.client.exports.bank_xml import add, clean_text, name_currency
 from node.client.exports.class_names import name_class
 from node.client.exports.descriptions import describe
@@ -37,6 +39,9 @@ _COMPANY: Final = {
     "country": "[A-Z]{2}",
 }
 _CLASS: Final = re.compile(r"[1-59](?:[0-9]{3}|xxx)")
+
+_Transaction: TypeAlias = tuple[Posting, list[tuple[str, int, int]]]
+"""The movement that names it, and the side, class and amount of each line."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -98,13 +103,14 @@ def format_saft(source: Source, classes: list[ClassRow], moves: Sequence[Posting
         for m in moves
         if asset_of(m.account) == source.asset and min(map(class_of, (m.debit, m.credit))) < 9_000
     ]
+    transactions = list(_walk_transactions(kept))
     accounts = ET.Element("MasterFiles")
     ledger = add(accounts, "GeneralLedgerAccounts")
     for row in classes:
         if row.class_ < 9_000:
             _add_account(source, ledger, row, settings)
     parts = [_HEAD, _write(_make_header(source, settings)), _write(accounts) if len(ledger) else ""]
-    return "".join([*parts, *_walk_entries(source, kept), "</AuditFile>\n"]), len(kept)
+    return "".join([*parts, *_walk_entries(source, transactions), "</AuditFile>\n"]), len(transactions)
 
 
 def _make_header(source: Source, settings: Settings) -> ET.Element:
@@ -152,16 +158,41 @@ def _add_account(source: Source, ledger: ET.Element, row: ClassRow, settings: Se
         )
 
 
-def _walk_entries(source: Source, moves: Sequence[Posting]) -> Iterator[str]:
+def _walk_transactions(moves: Sequence[Posting]) -> Iterator[_Transaction]:
+    """Join the adjusting entries of a day into one transaction, which needs no account for the cut-off."""
+    for key, group in groupby(moves, key=lambda move: is_adjustment(move) and (move.time, move.code)):
+        if key:
+            entries = list(group)
+            yield (
+                entries[0],
+                [
+                    ("Credit" if one.is_credit else "Debit", class_of(one.account), one.amount)
+                    for one in entries
+                ],
+            )
+        else:
+            for move in group:
+                yield (
+                    move,
+                    [
+                        ("Debit", class_of(move.debit), move.amount),
+                        ("Credit", class_of(move.credit), move.amount),
+                    ],
+                )
+
+
+def _walk_entries(source: Source, moves: Sequence[_Transaction]) -> Iterator[str]:
     """Write each transaction by itself: a tree of all would take ten times the memory of the file."""
     if not moves:
         return
-    total = _format_amount(source, sum(move.amount for move in moves))
+    total = _format_amount(
+        source, sum(amount for __, lines in moves for side, __, amount in lines if side == "Debit")
+    )
     yield f"<GeneralLedgerEntries>\n<NumberOfEntries>{len(moves)}</NumberOfEntries>\n"
     yield f"<TotalDebit>{total}</TotalDebit>\n<TotalCredit>{total}</TotalCredit>\n"
     yield "<Journal>\n<JournalID>GL</JournalID>\n<Description>Journal</Description>\n<Type>GL</Type>\n"
     place, last, count = source.place, (-1, -1), 0
-    for move in moves:
+    for move, lines in moves:
         last, count = (move.height, move.index), count + 1 if (move.height, move.index) == last else 1
         day, words, entry = place.day(move.time), describe(move, place), ET.Element("Transaction")
         add(entry, "TransactionID", f"{move.height}-{move.index}-{count}")
@@ -171,12 +202,12 @@ def _walk_entries(source: Source, moves: Sequence[Posting]) -> Iterator[str]:
         add(entry, "Description", words)
         add(entry, "SystemEntryDate", day)
         add(entry, "GLPostingDate", day)
-        for number, (side, account) in enumerate((("Debit", move.debit), ("Credit", move.credit)), 1):
+        for number, (side, class_, amount) in enumerate(lines, 1):
             line = add(entry, "Line")
             add(line, "RecordID", str(number))
-            add(line, "AccountID", str(class_of(account)))
+            add(line, "AccountID", str(class_))
             add(line, "Description", words)
-            add(line, f"{side}Amount/Amount", _format_amount(source, move.amount))
+            add(line, f"{side}Amount/Amount", _format_amount(source, amount))
         yield _write(entry)
     yield "</Journal>\n</GeneralLedgerEntries>\n"
 

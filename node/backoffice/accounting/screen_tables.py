@@ -11,10 +11,12 @@ from typing import Final, Literal, NamedTuple, TypeAlias
 
 from msgspec import Struct
 
+from node.backoffice.accounting.posted_later import list_remarks
 from node.backoffice.accounting.source import Source
 from node.client.exports.class_names import name_class
-from node.client.exports.report_table import Cell, Column, Figure, Table
+from node.client.exports.report_table import Cell, Column, Figure, Style, Table
 from protocol.addresses import parse_address
+from protocol.contracts.ledger.accounts import account_key
 from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.members.records import find_by_account
 
@@ -72,13 +74,15 @@ class ShownTable:
     time: int
     first_day: int | None
     last_day: int
+    styles: Sequence[Style] = ()
+    remarks: Sequence[tuple[str, Figure | None]] = ()
     _orders: dict[str, list[Sequence[ShownCell]]] = field(default_factory=dict)
 
     def sort(self, key: str, *, is_descending: bool) -> list[Sequence[ShownCell]]:
         """Return the rows by a column, with empty cells last; in the report's own order for any other key."""
         at = next((at for at, column in enumerate(self.columns) if column.key == key), None)
         name = f"-{key}" if is_descending else key
-        if at is None:
+        if at is None or self.styles:
             return self.rows
         if (ordered := self._orders.get(name)) is None:
             filled = [row for row in self.rows if row[at] is not None]
@@ -112,7 +116,9 @@ def show_table(source: Source, table: Table) -> ShownTable:
     )
     rows = [tuple([row[at] for at in kept]) for row in rows]
     foot = rows.pop() if has_total else None
-    return ShownTable(table.title, columns, rows, foot, source.place.time, source.days.first, source.last_day)
+    when = (source.place.time, source.days.first, source.last_day)
+    remarks = list_remarks(source) if table.is_by_posting_day else []
+    return ShownTable(table.title, columns, rows, foot, *when, table.styles, remarks)
 
 
 def _walk_rows(source: Source, table: Table) -> Iterator[list[ShownCell]]:
@@ -136,12 +142,14 @@ def _names_account(column: Column, keys: Sequence[str]) -> bool:
 
 def _read_account(source: Source, text: str) -> AccountCell:
     owner, code, sub = text.split("/")
-    class_, name = int(code), name_class(int(code), source.place.tr)
+    class_, address = int(code), parse_address(owner)[1]
+    own_name = source.account_names.get(account_key(address, class_, source.asset, int(sub)))
+    name = own_name or name_class(class_, source.place.tr)
     if class_ not in _OF_HOLDERS:
         is_numbered = class_ in (Chart.SAVINGS, Chart.TERM_DEPOSITS)
         member = int(sub) if class_ == Chart.SHARE_CAPITAL else 0
         return AccountCell(class_, f"{name} {sub}" if is_numbered else name, "", member)
-    return AccountCell(class_, name, owner, find_by_account(source.books.view, parse_address(owner)[1]) or 0)
+    return AccountCell(class_, name, owner, find_by_account(source.books.view, address) or 0)
 
 
 def _find_kind(key: str, at: int, rows: Sequence[Sequence[ShownCell]]) -> ColumnKind:

@@ -8,6 +8,8 @@ from functools import cached_property
 from itertools import dropwhile, takewhile
 from pathlib import Path
 
+from node.backoffice.account_names import list_sub_accounts
+from node.backoffice.directory.vault import DirectoryVault
 from node.backoffice.risk.day_balances import Books
 from node.client.exports.report_table import Figure
 from node.common.errors import OperationError
@@ -20,6 +22,7 @@ from protocol.addresses import choose_hrp
 from protocol.contracts.assets.records import ASSETS
 from protocol.contracts.ledger.accounts import ACCOUNT
 from protocol.contracts.members.records import MEMBERS, Member
+from protocol.contracts.treasury.general import general_key
 from protocol.contracts.treasury.years import get_calendar
 from protocol.types import Address
 
@@ -41,6 +44,8 @@ class Options:
         post_closing: the trial balance includes the closing entries of that year.
         moves_max: the most movements that a report may hold in memory; None: any number.
         pulse: is called often in a long walk, and may raise to end it.
+        headings: a financial statement has headings and named totals, as people read it.
+        vault: of the member directory, which has the descriptions of entries; None: they are left out.
     """
 
     home: Path = Path()
@@ -54,6 +59,8 @@ class Options:
     post_closing: bool = False
     moves_max: int | None = None
     pulse: Callable[[], None] = lambda: None
+    headings: bool = False
+    vault: DirectoryVault | None = None
 
 
 @dataclass(frozen=True)
@@ -104,6 +111,12 @@ class Source:
     def member_of(self) -> Mapping[Address, int]:
         """Return the newest membership of each account."""
         return {row.account: number for number, row in self.members.items()}
+
+    @cached_property
+    def account_names(self) -> Mapping[bytes, str]:
+        """Return the name of each general account that has one of its own."""
+        names = list_sub_accounts(self.books.view, self.asset, self.place.tr)
+        return {general_key(class_, self.asset, sub): name for (class_, sub), name in names.items()}
 
     def figure(self, minor: int) -> Figure:
         """Return an amount of the currency."""

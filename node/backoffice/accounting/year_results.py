@@ -6,13 +6,21 @@ closing changes them.
 
 from collections import Counter, defaultdict
 from collections.abc import Iterator, Mapping
+from contextlib import suppress
 from typing import Final
 
 from node.backoffice.accounting.source import Source, refuse
+from node.backoffice.accounting.statement_rows import (
+    BESIDE_BUDGET,
+    BESIDE_LAST_YEAR,
+    Amounts,
+    Section,
+    StatementRows,
+)
 from node.backoffice.risk.budget import load_budget, read_planned_income
 from node.backoffice.risk.day_balances import NoJournal, find_month_end
 from node.client.exports.class_names import name_class
-from node.client.exports.report_table import Cell, Figure, Table, make_columns
+from node.client.exports.report_table import Table
 from node.common.i18n.message import _
 from node.common.journal.postings import format_day
 from protocol.contracts.ledger.accounts import account_key
@@ -21,20 +29,17 @@ from protocol.contracts.treasury.account_names import list_names
 from protocol.contracts.treasury.general import general_key
 from protocol.contracts.treasury.records import ADDRESS_OF, CLOSING_SUB, FUNDS, LINES, Line
 from protocol.contracts.treasury.years import get_calendar, is_income_or_cost
-from protocol.money import Rounding, add_months, mul_div
+from protocol.money import add_months
 
-_BESIDE_LAST_YEAR: Final = make_columns(
-    class_=_("class", "column of a financial statement"),
-    name=_("name", "column of a financial statement"),
-    amount=_("amount", "column of a financial statement"),
-    last_year=_("last year", "column of a financial statement"),
-    difference=_("difference", "column of a financial statement"),
-    per_cent=_("per cent", "column of a financial statement"),
+_RESULTS: Final = (
+    Section(4, _("Income", "heading"), _("Total income"), _("income")),
+    Section(5, _("Expenses", "heading"), _("Total expenses"), _("cost")),
 )
-_BESIDE_BUDGET: Final = make_columns(
-    budget=_("budget", "column of a financial statement"),
-    budget_difference=_("budget difference", "column of a financial statement"),
-    budget_per_cent=_("budget per cent", "column of a financial statement"),
+_EQUITY: Final = Section(3, _("Equity", "heading"), _("Total equity"), _("equity"))
+_BALANCE_SHEET: Final = (
+    Section(1, _("Assets", "heading"), _("Total assets"), _("assets")),
+    Section(2, _("Liabilities", "heading"), _("Total liabilities"), _("liabilities")),
+    _EQUITY,
 )
 
 
@@ -59,27 +64,31 @@ def tabulate_results(source: Source) -> Table:
         )
     now = sum_results(source, first - 1, last)
     before = sum_results(source, _year_before(first - 1), _year_before(last))
-    lines, named = _list_lines(source, year), _compare_named(source, first)
-    planned = _load_planned_income(source, year)
+    lines, planned = _list_lines(source, year), _load_planned_income(source, year)
+    parts = _list_named(source, first)
     if lines:
         planned[Chart.EXPENSES] = sum(line.amount for line in lines.values())
-    rows: list[tuple[Cell, ...]] = []
-    totals: list[tuple[int, int, int | None]] = []
-    for leading, words in ((4, tr("income")), (5, tr("cost"))):
-        classes = sorted(one for one in {*now, *before, *planned, *named} if one // 1_000 == leading)
+        parts[Chart.EXPENSES] += _walk_lines(source, lines, first)
+    rows, budgets = StatementRows(source, (*BESIDE_LAST_YEAR, *BESIDE_BUDGET)), []
+    for section in _RESULTS:
+        rows.add_heading(section.heading)
+        classes = sorted(one for one in {*now, *before, *planned, *parts} if one // 1_000 == section.digit)
         for one in classes:
-            rows.append(_compare(source, one, name_class(one, tr), now[one], before[one], planned.get(one)))
-            rows += named.get(one, [])
-            rows += _walk_lines(source, lines if one == Chart.EXPENSES else {}, first)
+            rows.add("account", one, name_class(one, tr), Amounts(now[one], before[one], planned.get(one)))
+            for name, amounts in parts[one]:
+                rows.add_part(name, amounts)
+            rest = now[one] - sum(amounts.amount for __, amounts in parts[one])
+            if rows.has_headings and parts[one] and rest:
+                rows.add_part(tr("not in a named account"), Amounts(rest))
         budget = [planned[one] for one in classes if one in planned]
-        totals.append(
-            (sum(now[c] for c in classes), sum(before[c] for c in classes), sum(budget) if budget else None)
-        )
-        rows.append(_compare(source, None, words, *totals[-1]))
-    (income, old_income, planned_income), (cost, old_cost, planned_cost) = totals
+        budgets.append(sum(budget) if budget else None)
+        total = Amounts(_add_up(now, section.digit), _add_up(before, section.digit), budgets[-1])
+        rows.add_total(section.total, section.plain_total, total)
+    planned_income, planned_cost = budgets
     planned_result = None if planned_income is None else planned_income - (planned_cost or 0)
-    rows.append(_compare(source, None, tr("result"), income - cost, old_income - old_cost, planned_result))
-    return Table(tr("Results"), (*_BESIDE_LAST_YEAR, *_BESIDE_BUDGET), rows)
+    result = Amounts(_compute_result(now), _compute_result(before), planned_result)
+    rows.add_total(_("Net surplus or loss"), _("result"), result)
+    return rows.tabulate(tr("Results"))
 
 
 def tabulate_balance_sheet(source: Source) -> Table:
@@ -88,31 +97,29 @@ def tabulate_balance_sheet(source: Source) -> Table:
     Raises:
         OperationError: books.no_journal.
     """
-    tr, rows = source.place.tr, list[tuple[Cell, ...]]()
+    tr, rows = source.place.tr, StatementRows(source, BESIDE_LAST_YEAR)
     (now, result), (before, old_result) = (
         _load_sheet(source, d) for d in (source.last_day, _year_before(source.last_day))
     )
+    for section in _BALANCE_SHEET:
+        rows.add_heading(section.heading)
+        for one in sorted({*now, *before}):
+            if one // 1_000 == section.digit and (now[one] or before[one]):
+                rows.add("account", one, name_class(one, tr), Amounts(now[one], before[one]))
+        if section is _EQUITY:
+            rows.add("account", None, tr("result of the year"), Amounts(result, old_result))
+            now[Chart.SURPLUS] += result
+            before[Chart.SURPLUS] += old_result
+        total = Amounts(_add_up(now, section.digit), _add_up(before, section.digit))
+        rows.add_total(section.total, section.plain_total, total)
+    if rows.has_headings:
+        total = Amounts(_add_up(now, 2, 3), _add_up(before, 2, 3))
+        rows.add("total", None, tr("Total liabilities and equity"), total)
+    return rows.tabulate(tr("Balance sheet"))
 
-    def add(class_: int | None, words: str, amount: int, last_year: int) -> None:
-        rows.append(_compare(source, class_, words, amount, last_year, None)[: len(_BESIDE_LAST_YEAR)])
 
-    sums = (tr("assets"), tr("liabilities"), tr("equity"))
-    for leading, words in enumerate(sums, 1):
-        classes = sorted(
-            one for one in {*now, *before} if one // 1_000 == leading and (now[one] or before[one])
-        )
-        for one in classes:
-            add(one, name_class(one, tr), now[one], before[one])
-        more, old_more = (result, old_result) if leading == 3 else (0, 0)
-        if leading == 3:
-            add(None, tr("result of the year"), result, old_result)
-        add(
-            None,
-            words,
-            sum(now[one] for one in classes) + more,
-            sum(before[one] for one in classes) + old_more,
-        )
-    return Table(tr("Balance sheet"), _BESIDE_LAST_YEAR, rows)
+def _add_up(balances: Mapping[int, int], *digits: int) -> int:
+    return sum(balance for one, balance in balances.items() if one // 1_000 in digits)
 
 
 def _load_planned_income(source: Source, year: int) -> dict[int, int]:
@@ -133,7 +140,7 @@ def _load_sheet(source: Source, day: int) -> tuple[Counter[int], int]:
 
 
 def _compute_result(balances: Mapping[int, int]) -> int:
-    return sum({4: 1, 5: -1}.get(one // 1_000, 0) * balance for one, balance in balances.items())
+    return _add_up(balances, 4) - _add_up(balances, 5)
 
 
 def _load_balances(source: Source, day: int) -> Counter[int]:
@@ -150,19 +157,20 @@ def sum_named(source: Source, before: int, last: int) -> Counter[tuple[int, int]
     return sums
 
 
-def _compare_named(source: Source, first: int) -> dict[int, list[tuple[Cell, ...]]]:
-    """Return by class the rows of the named accounts that have an amount in either year."""
-    now, earlier = sum_named(source, first - 1, source.last_day), _year_before(first - 1)
-    try:
-        before = sum_named(source, earlier, _year_before(source.last_day))
-    except NoJournal:
-        before = None
+def _list_named(source: Source, first: int) -> defaultdict[int, list[tuple[str, Amounts]]]:
+    """Return by class the named accounts that have an amount in either year.
+
+    A node that began with a snapshot has the classes of earlier months, but not their accounts.
+    """
+    now, before = Counter[tuple[int, int]](), None
+    with suppress(NoJournal):
+        now = sum_named(source, first - 1, source.last_day)
+        before = sum_named(source, _year_before(first - 1), _year_before(source.last_day))
     rows = defaultdict(list)
     for account, name in list_names(source.books.view, source.asset).items():
         last_year = None if before is None else before[account]
         if now[account] or last_year:
-            words = source.place.tr("of it: {name}", name=name)
-            rows[account[0]].append(_compare(source, None, words, now[account], last_year, None))
+            rows[account[0]].append((name, Amounts(now[account], last_year)))
     return rows
 
 
@@ -193,27 +201,8 @@ def _list_lines(source: Source, year: int) -> dict[int, Line]:
     }
 
 
-def _walk_lines(source: Source, lines: Mapping[int, Line], first: int) -> Iterator[tuple[Cell, ...]]:
+def _walk_lines(source: Source, lines: Mapping[int, Line], first: int) -> Iterator[tuple[str, Amounts]]:
     for number, line in lines.items():
         account = account_key(ADDRESS_OF, Chart.EXPENSES, source.asset, number)
         spent = source.find_balance(account, source.last_day) - source.find_balance(account, first - 1)
-        words = source.place.tr("of it: {name}", name=line.name)
-        yield _compare(source, None, words, spent, None, line.amount)
-
-
-def _compare(
-    source: Source, class_: int | None, words: str, amount: int, last_year: int | None, budget: int | None
-) -> tuple[Cell, ...]:
-    cells: list[Cell] = [class_, words, source.figure(amount)]
-    for other in (last_year, budget):
-        if other is None:
-            cells += [None] * 3
-            continue
-        more = amount - other
-        bp = mul_div(abs(more), 10_000, abs(other), Rounding.HALF_EVEN) if other else None
-        cells += [
-            source.figure(other),
-            source.figure(more),
-            None if bp is None else Figure(bp if more > 0 else -bp, 2),
-        ]
-    return tuple(cells)
+        yield line.name, Amounts(spent, budget=line.amount)

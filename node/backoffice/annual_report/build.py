@@ -104,7 +104,8 @@ def _are_savers_few(books: Books, asset: int, account_class: int, day: int) -> b
     view, end, savers = books.view, books.find_midnight(day + 1), set[int | None]()
     for key, row in ACCOUNT.scan(view, savings.ADDRESS_OF, account_class, asset):
         later = takewhile(lambda one: one.time >= end, books.walk_back(key.removeprefix(ACCOUNT.prefix)))
-        if row.credit_balance != sum(one.signed for one in later):
+        cut_off = books.sum_cut_off(asset, day)[key.removeprefix(ACCOUNT.prefix)]
+        if row.credit_balance + cut_off != sum(one.signed for one in later):
             number = ACCOUNT.parts(key)[3]
             held = savings.ACCOUNTS.get(view, savings.ACCOUNTS.key(number))
             owned = held or savings.CLOSED.get(view, savings.CLOSED.key(number))

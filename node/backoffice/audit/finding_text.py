@@ -9,8 +9,6 @@ from node.common.i18n.shared_messages import NOTHING_SIGNED
 
 WORDS_BYTES_MAX: Final = 8_000
 SALT_BYTES: Final = 16
-FINDING_TOPIC: Final = "finding"
-"""Of the notes in the member directory that hold the texts of findings raised in the back office."""
 
 
 def salt_words(text: str) -> bytes:

@@ -4,9 +4,11 @@ import re
 from collections.abc import Sequence
 from typing import Final, NamedTuple
 
+from node.backoffice.account_names import list_sub_accounts
 from node.backoffice.bank.matching import list_open_items
 from node.backoffice.bank.targets import MEMBER_KINDS, SUSPENSE, find_holder
 from node.common.i18n.message import Message, _
+from node.common.journal.model import IN_ENGLISH
 from node.common.parsing import fold_name, normalise
 from node.common.rpc_errors import RpcFailure
 from protocol.codec import Value
@@ -88,6 +90,8 @@ def read_target(view: View, item: Item, typed: str, amount: int) -> Target:
     target = SUSPENSE if reference is None else reference.target
     if short is not None and short[1] in KINDS:
         target = Target(KINDS[short[1]], int(short[2]))
+    if target == SUSPENSE and (named := _find_named(view, item.asset, text)):
+        return named
     if target == SUSPENSE:
         detail = _(
             "{text} is not a payment reference with correct check digits, a short one such as M13, a general "
@@ -98,6 +102,16 @@ def read_target(view: View, item: Item, typed: str, amount: int) -> Target:
     if target.kind in MEMBER_KINDS and find_holder(view, item.asset, target) is None:
         raise _refuse(_("{text} does not exist, or its member has left", text=text))
     return target
+
+
+def _find_named(view: View, asset: int, text: str) -> Target | None:
+    """Return a named account by its number, such as 5020.3, or by a name that no other account has."""
+    found = [
+        Target(TargetKind.GENERAL, class_, sub)
+        for (class_, sub), name in list_sub_accounts(view, asset, IN_ENGLISH).items()
+        if text == f"{class_}.{sub}" or fold_name(text) == fold_name(name)
+    ]
+    return found[0] if len(found) == 1 else None
 
 
 def _find_line(view: View, name: str) -> Target:

@@ -2,9 +2,10 @@
 
 from typing import Final
 
+from node.backoffice.account_names import name_general
 from node.client.exports.class_names import name_class
 from node.common.i18n.message import Translator, _
-from protocol.contracts.bank.records import ITEMS, Target, TargetKind, list_entry_items
+from protocol.contracts.bank.records import ITEMS, Target, TargetKind, get_linked, list_entry_items
 from protocol.contracts.bank.references import KINDS, NUMBER_MAX, format_reference
 from protocol.contracts.bank.targets import HANDLERS
 from protocol.contracts.ledger.chart import Chart
@@ -60,6 +61,9 @@ def describe_target(view: View, account: int, target: Target, amount: int, tr: T
     match target.kind:
         case TargetKind.SUSPENSE:
             return _name(Chart.UNIDENTIFIED_RECEIPTS if amount > 0 else Chart.UNEXPLAINED_DEBITS, tr)
+        case TargetKind.GENERAL if target.sub:
+            name = name_general(view, get_linked(view, account).terms.asset, target.number, target.sub, tr)
+            return f"{target.number}.{target.sub} {name}"
         case TargetKind.GENERAL:
             return _name(target.number, tr)
         case TargetKind.TRANSIT if ITEMS.get(view, ITEMS.key(target.number)) is not None:

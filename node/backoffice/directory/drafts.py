@@ -12,6 +12,7 @@ from msgspec.structs import asdict
 
 from node.backoffice.directory.details import (
     FIELD_CHARS_MAX,
+    LONG_FIELD_CHARS_MAX,
     Contacts,
     Details,
     check_filled,
@@ -180,7 +181,7 @@ def draft_attachment(
     if original is None:
         name = fit_extension(name, media_type)
     body = Document(
-        clean_text("topic", topic, FIELD_CHARS_MAX), name=name, media_type=media_type, original=original
+        clean_text("topic", topic, LONG_FIELD_CHARS_MAX), name=name, media_type=media_type, original=original
     )
     return draft_document(account, EntryKind.ATTACHMENT, body, data)
 

@@ -30,6 +30,8 @@ STAFF_NUMBER_CHARS_MAX: Final = 32
 NOTE_CHARS_MAX: Final = 2_000
 ATTACHMENT_BYTES_MAX: Final = 2 * 1024 * 1024
 ITEM_BYTES_MAX: Final = ATTACHMENT_BYTES_MAX + RECORD_BYTES_MAX
+FINDING_TOPIC: Final = "finding"
+"""Of the notes in the member directory that hold the texts of findings raised in the back office."""
 
 _KIND_AT: Final = SALT_BYTES + 20
 _BODY_AT: Final = _KIND_AT + 1

@@ -88,6 +88,7 @@ _FORM_3: Final = {
     "shares": 4,
     "lending": 4,
     "teller": 2,
+    "surplus": 3,
 }
 VERSIONS_BY_FORM: Final[dict[int, Versions]] = {
     form: tuple(sorted([(LATEST.by_name[name].id, version) for name, version in versions.items()]))

@@ -67,7 +67,7 @@ def compute_list(store: Store, terms: Terms, year: Year, fetched: Fetched | None
         journal: Journal
         if fetched is None:
             assert before is not None and last is not None, "a store with all blocks of the year"
-            journal = OwnJournal(peek, state, before, last)
+            journal = OwnJournal(peek, state, before, state.height if year.is_dated else last)
         else:
             _check_fetched(peek, state, fetched, list_needed(terms, state))
             journal = JoinedJournal(peek, fetched.folder, fetched.height)

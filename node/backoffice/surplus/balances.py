@@ -15,10 +15,15 @@ Change: TypeAlias = tuple[int, int]
 
 @dataclass(frozen=True)
 class Year:
-    """A business year: twelve months from the first day of a month, in the co-op's calendar."""
+    """A business year: twelve months from the first day of a month, in the co-op's calendar.
+
+    Args:
+        is_dated: its patronage goes by value dates, and imported balances count from its start.
+    """
 
     first_day: int
     utc_offset_seconds: int
+    is_dated: bool = False
 
     @cached_property
     def month_ends(self) -> tuple[int, ...]:

@@ -1,8 +1,8 @@
 """Measures: what each member contributed in a year, read from the journal and the state.
 
-The result depends on no moment after the year's end, so all nodes get the same points whenever they compute
-them. The accounts of a source are walked once, which keeps a number a member; the lowest balance of
-a month keeps 16 bytes for each change, too, since it is that of a member's accounts together.
+The result depends on no moment after the year's closing, so all nodes get the same points whenever they
+compute them. The accounts of a source are walked once, which keeps a number a member; the lowest balance
+of a month keeps 16 bytes for each change, too, since it is that of a member's accounts together.
 """
 
 from array import array
@@ -10,7 +10,7 @@ from collections import defaultdict
 from collections.abc import Iterable, Iterator
 from functools import cached_property
 from itertools import chain
-from typing import Final, NamedTuple, Protocol, TypeAlias
+from typing import Any, Final, NamedTuple, Protocol, TypeAlias
 
 from node.backoffice.surplus.balances import Change, Year, sum_days, sum_month_ends, sum_month_lows
 from node.common.journal.postings import class_of
@@ -18,11 +18,12 @@ from protocol import codec
 from protocol.contracts.ledger.accounts import AccountName, Side, account_key
 from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.lending import records as lending
-from protocol.contracts.members.records import HEIGHT_LAST, MEMBERS
+from protocol.contracts.members.records import HEIGHT_LAST, MEMBERS, get_member
 from protocol.contracts.savings import records as savings
 from protocol.contracts.shares import records as shares
 from protocol.contracts.surplus.notes import scan_noted
 from protocol.contracts.surplus.records import Measure, Sample, Source
+from protocol.contracts.treasury.value_dates import DATED_ROWS, DatedRow
 from protocol.money import compute_day
 from protocol.vm.records import replace
 from protocol.vm.view import StateReader, View
@@ -48,11 +49,13 @@ class Row(NamedTuple):
     code: int
     ref: bytes
     balance: int
+    sequence: int = 0
 
     @classmethod
-    def decode(cls, raw: bytes) -> "Row":
+    def decode(cls, raw: bytes, sequence: int) -> "Row":
         """Decode a row of this node's own, or one that was checked."""
-        return cls._make(codec.decode_own(raw))  # type: ignore[arg-type]
+        fields: Any = codec.decode_own(raw)
+        return cls._make((*fields, sequence))
 
     @property
     def credited(self) -> int:
@@ -160,10 +163,17 @@ class Measures:
         """
         share_class = measure.number
         par = shares.get_class(self._view, share_class).par
-        for account, rows in self._walk(measure):
-            member = AccountName.from_key(account).sub
-            held = self._list_held(member, share_class, list(rows))
-            yield member, self._list_changes((time, par * count) for time, count in held)
+        for account, walked in self._walk(measure):
+            member, rows = AccountName.from_key(account).sub, list(walked)
+            held = self._list_held(member, share_class, rows.copy())
+            changes = self._list_changes((time, par * count) for time, count in held)
+            for row, dated in self._list_dated(account, rows):
+                if dated.share_class == share_class and row.code != PostingCode.BROUGHT_IN:
+                    changes += self._move(row, row.credited, dated.value_day)
+            imported = self._list_imported(account, rows)
+            for __, count in self._list_held(member, share_class, imported[-1:]):
+                changes += self._move(imported[-1], par * count, get_member(self._view, member).joined_day)
+            yield member, changes
 
     def _list_held(self, member: int, share_class: int, rows: list[Row]) -> list[tuple[int, int]]:
         """List, by one seek, the time of each row and the shares after its block, from the first share on."""
@@ -180,22 +190,53 @@ class Measures:
 
     def _walk_savings(self, measure: Measure) -> Holdings:
         """Walk the savings in one product; 0: in all."""
-        for account, rows in self._walk(measure):
-            if changes := self._list_changes((row.time, row.balance) for row in rows):
-                saver = self._find_saver(account)
-                if saver is not None and measure.number in (0, saver.product):
-                    yield saver.member, changes
+        for account, walked in self._walk(measure):
+            rows = list(walked)
+            changes = self._list_changes((row.time, row.balance) for row in rows)
+            for row, dated in self._list_dated(account, rows):
+                if row.code != PostingCode.BROUGHT_IN:
+                    changes += self._move(row, row.credited, dated.value_day)
+            imported = self._list_imported(account, rows)
+            saver = self._find_saver(account) if changes or imported else None
+            if saver is not None and measure.number in (0, saver.product):
+                for row in imported:
+                    changes += self._move(row, row.credited, get_member(self._view, saver.member).joined_day)
+                yield saver.member, changes
+
+    def _find_dated(self, account: bytes, row: Row) -> DatedRow | None:
+        """Return the value date of a row. What is posted after the year's closing never changes the year."""
+        if not self._year.is_dated or row.time < self._times.start:
+            return None
+        dated = DATED_ROWS.peek(self._view, DATED_ROWS.key(account, row.sequence))
+        is_too_late = dated is not None and dated.is_year_closed and row.time >= self._times.stop
+        return None if is_too_late else dated
+
+    def _list_dated(self, account: bytes, rows: list[Row]) -> list[tuple[Row, DatedRow]]:
+        return [(row, dated) for row in rows if (dated := self._find_dated(account, row))]
+
+    def _list_imported(self, account: bytes, rows: list[Row]) -> list[Row]:
+        """List the opening balances that were posted in the year, or later with a cut-over in it."""
+        imported = [row for row in rows if row.code == PostingCode.BROUGHT_IN and self._year.is_dated]
+        return [row for row in imported if row.time in self._times or self._is_of_year(account, row)]
+
+    def _is_of_year(self, account: bytes, row: Row) -> bool:
+        dated = self._find_dated(account, row)
+        if dated is None or dated.is_year_closed:
+            return row.time in self._times
+        return self._year.first_day <= dated.value_day <= self._year.last_day
+
+    def _move(self, row: Row, amount: int, day: int) -> list[Change]:
+        """Return the changes that let an amount count from a day, instead of from the posting of its row."""
+        changes = ((day, amount), (compute_day(row.time, self._year.utc_offset_seconds), -amount))
+        return [change for change in changes if change[0] <= self._year.last_day]
 
     def _sum_loan_interest(self, measure: Measure) -> Points:
         """Sum the interest that was paid on each member's loans; what was waived or written off was not."""
         points: Points = defaultdict(int)
-        for _, rows in self._walk(measure):
+        for account, rows in self._walk(measure):
             for row in rows:
-                if (
-                    row.code == PostingCode.LOAN_MOVED
-                    and row.time in self._times
-                    and row.contra_class in LIABILITIES
-                ):
+                is_paid = row.code == PostingCode.LOAN_MOVED and row.contra_class in LIABILITIES
+                if is_paid and self._is_of_year(account, row):
                     loan = lending.get_loan(self._view, int.from_bytes(row.ref, "big"))
                     points[loan.member] += row.credited
         return points

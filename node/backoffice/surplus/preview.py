@@ -11,6 +11,7 @@ from node.backoffice.risk.payout_effect import Crossed, list_crossed
 from node.backoffice.surplus.allocation import compute_list
 from node.backoffice.surplus.balances import Year
 from node.backoffice.surplus.describe import Money, describe_steps, format_row
+from node.backoffice.surplus.import_notes import list_import_notes
 from node.backoffice.surplus.stored_journal import find_height_before
 from node.backoffice.terms.context import Coop, Currency, Existing
 from node.backoffice.terms.form import BadTerms, describe_problems
@@ -21,7 +22,7 @@ from node.common.config import Config
 from node.common.error_catalog import by_code
 from node.common.failure import Exit, Failure, failure_of_entry
 from node.common.i18n.columns import line_up
-from node.common.i18n.message import Translator, _
+from node.common.i18n.message import Message, Translator, _
 from node.common.i18n.percent import BP, PPM, write_percent
 from node.common.i18n.vocabulary import choose_vocabulary
 from node.common.journal.memo_text import format_line
@@ -37,6 +38,7 @@ from protocol.contracts.surplus.allocation import check_allocation, check_line, 
 from protocol.contracts.surplus.plans import check_terms, read_books
 from protocol.contracts.surplus.records import Steps, Terms
 from protocol.contracts.surplus.rows import Payout
+from protocol.contracts.surplus.rules import SurplusRules
 from protocol.contracts.treasury.records import FUNDS
 from protocol.contracts.treasury.years import get_calendar
 from protocol.errors import CallFailed, Rejected
@@ -65,6 +67,7 @@ class Trial:
     steps: Steps
     money: Money
     crossed: list[Crossed]
+    notes: list[Message]
 
 
 def run_trial(config: Config, path: Path, language: str) -> Trial:
@@ -91,9 +94,11 @@ def try_terms(store: Store, terms: Terms, money: Money, refusing: Refusing) -> T
         Failure: this node lacks entries of the year.
     """
     with store.view() as state:
-        _check_terms(View(state), terms, refusing)
-        books, calendar = read_books(View(state), terms), get_calendar(View(state))
-    year = Year(calendar.compute_first_day(terms.year), store.genesis().utc_offset_seconds)
+        view = View(state)
+        _check_terms(view, terms, refusing)
+        books, first_day = read_books(view, terms), get_calendar(view).compute_first_day(terms.year)
+        year = Year(first_day, store.genesis().utc_offset_seconds, SurplusRules.after(view).value_dates)
+        notes = list_import_notes(view, terms, year)
     if find_height_before(store, year.times.start) is None:
         raise _lacks_rows(terms.year)
     with refusing(None):
@@ -104,7 +109,7 @@ def try_terms(store: Store, terms: Terms, money: Money, refusing: Refusing) -> T
             with refusing(at):
                 check_line(line, sums[at], books.caps_ppm[at], books, base)
         steps = check_allocation(terms, sums, books)
-    return Trial(terms, year.days, payout, steps, money, list_crossed(store, terms.asset, sums))
+    return Trial(terms, year.days, payout, steps, money, list_crossed(store, terms.asset, sums), notes)
 
 
 def _check_terms(view: View, terms: Terms, refusing: Refusing) -> None:
@@ -228,6 +233,7 @@ def describe_trial(trial: Trial, tr: Translator) -> str:
         line_up([heading.split("|"), *totals], right=range(1, 6)),
         tr(describe_steps(trial.steps, amounts, money)),
         line_up(examples, right=(3, 5)),
+        *map(tr, trial.notes),
         *(_describe_breach(one, tr) for one in trial.crossed),
     )
     return "\n".join(filter(None, parts))
@@ -264,4 +270,5 @@ def trial_json(trial: Trial) -> dict[str, Any]:
         **record_json(trial.payout.summary, HRP_MAIN),
         "steps": record_json(trial.steps, HRP_MAIN),
         "crossed": [one.name for one in trial.crossed],
+        "notes": [one.render("en") for one in trial.notes],
     }

@@ -11,7 +11,7 @@ from node.backoffice.surplus.measures import Row
 from node.common.journal.postings import read_record
 from node.store.account_rows import height_of, load_row, walk_entries
 from node.store.environment import Peek
-from node.store.history import JOURNAL_ACCOUNT_BYTES
+from node.store.history import JOURNAL_ACCOUNT_BYTES, JOURNAL_KEY_BYTES
 from node.store.store import Store
 from protocol.contracts.ledger.accounts import ACCOUNT, Side, compute_balance
 from protocol.vm.view import StateReader
@@ -32,12 +32,16 @@ def find_height_before(store: Store, time: int) -> int | None:
     return None if base and not earlier else base + earlier - 1
 
 
+def _read_sequence(key: bytes) -> int:
+    return int.from_bytes(key[JOURNAL_ACCOUNT_BYTES:JOURNAL_KEY_BYTES], "big")
+
+
 class OwnJournal:
     """The rows of a store that has all blocks of a year; it loads no others.
 
     Args:
         before: height of the last block before the year.
-        last: height of the year's last block.
+        last: height of the last block that can have a row of the year.
     """
 
     def __init__(self, peek: Peek, state: StateReader, before: int, last: int) -> None:
@@ -75,7 +79,7 @@ class OwnJournal:
         yield from map(self._load, takewhile(lambda entry: height_of(entry) <= self._last, later))
 
     def _load(self, entry: bytes) -> Row:
-        return Row.decode(load_row(self._peek, entry))
+        return Row.decode(load_row(self._peek, entry), _read_sequence(entry))
 
 
 class JoinedJournal:
@@ -88,6 +92,6 @@ class JoinedJournal:
         """Walk the accounts under a prefix, with all their rows."""
         joined = walk_joined(self._peek, self._folder, prefix, self._height)
         for account, rows in groupby(joined, key=account_of):
-            yield account, (Row.decode(raw) for _, raw in rows)
+            yield account, (Row.decode(raw, _read_sequence(key)) for key, raw in rows)
 
     walk_all = walk

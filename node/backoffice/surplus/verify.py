@@ -21,11 +21,22 @@ from node.common.i18n.message import _
 from node.common.journal.postings import Posting, class_of, owner_of
 from protocol.contracts.ledger.accounts import AccountName, account_key
 from protocol.contracts.ledger.chart import Chart, PostingCode
-from protocol.contracts.members.records import HEIGHT_LAST
+from protocol.contracts.members.records import HEIGHT_LAST, MEMBERS
 from protocol.contracts.savings import records as savings
 from protocol.contracts.shares import records as shares
-from protocol.contracts.surplus.records import MEASURES, NOTES, PLANS, Measure, Plan, Row, Source, Summary
+from protocol.contracts.surplus.records import (
+    DATED_PLANS,
+    MEASURES,
+    NOTES,
+    PLANS,
+    Measure,
+    Plan,
+    Row,
+    Source,
+    Summary,
+)
 from protocol.contracts.surplus.rows import compute_row, encode_row
+from protocol.contracts.treasury.value_dates import DATED_ROWS
 from protocol.errors import Code, Rejected
 from protocol.merkle.proof import ListProof, verify_item
 from protocol.types import Address
@@ -57,6 +68,7 @@ class _OwnBooks:
             profile.epochs(),
         )
         self.state = MemoryState()
+        self._since = 0
         self._asset, self._members = int(part["asset"]), [int(one) for one in part["members"]]
         self.prove, self._fetch = cache(self._prove), cache(self._fetch_postings)
 
@@ -81,6 +93,14 @@ class _OwnBooks:
         )
         return fetch_statement(client, account, self._hrp, self._epochs, pages).postings
 
+    def prove_dated(self) -> bool:
+        """Return whether the plan goes by value dates; if so, prove the member's days of joining too."""
+        if not self._part.get("isDated") or not self.prove(DATED_PLANS.key(int(self._part["plan"]))):
+            return False
+        for member in self._members:
+            self.prove(MEMBERS.key(member))
+        return True
+
     def list_own(self) -> tuple[Posting, ...]:
         """List the postings of the free balance."""
         return self._fetch(account_key(self._address, Chart.FREE_BALANCE, self._asset))
@@ -99,6 +119,9 @@ class _OwnBooks:
             for number in numbers:
                 _ = self.prove(savings.ACCOUNTS.key(number)) or self.prove(savings.CLOSED.key(number))
         for account in [prefix + number.to_bytes(4, "big") for number in sorted(numbers)]:
+            for one in self._fetch(account) if self._part.get("isDated") else ():
+                if one.time >= self._since:
+                    self.prove(DATED_ROWS.key(account, one.sequence))
             yield account, [_make_row(one) for one in self._fetch(account)]
 
     walk_all = walk
@@ -113,6 +136,7 @@ class _OwnBooks:
                 for one in self._fetch(shares.capital_key(member, self._asset)):
                     self.prove(shares.HELD_AT.key(member, measure.number, HEIGHT_LAST - one.height))
         if measure.source in (Source.SHARES, Source.SAVINGS):
+            self._since = year.times.start
             return measures.Measures(self, self.state, year, self._asset).count([measure])[measure]
         paid = -sum(one.signed for one in self.list_own() if one.time in year.times and _is_of(measure, one))
         return dict.fromkeys(self._members, -paid if measure.source == Source.PAID_BY else paid)
@@ -138,7 +162,16 @@ def _is_of(measure: Measure, posting: Posting) -> bool:
 
 def _make_row(one: Posting) -> measures.Row:
     return measures.Row(
-        one.time, one.height, one.index, one.contra, one.is_credit, one.amount, one.code, one.ref, one.balance
+        one.time,
+        one.height,
+        one.index,
+        one.contra,
+        one.is_credit,
+        one.amount,
+        one.code,
+        one.ref,
+        one.balance,
+        one.sequence,
     )
 
 
@@ -155,7 +188,7 @@ def check_part(client: RpcClient, profile: Profile, address: Address, part: dict
     if plan is None or plan.summary is None or plan.terms.asset != part["asset"]:
         raise _not_proven()
     rows = tuple(_check_row(row, plan.summary, part["members"]) for row in part["rows"])
-    year = Year(plan.first_day, profile.chain().genesis.utc_offset_seconds)
+    year = Year(plan.first_day, profile.chain().genesis.utc_offset_seconds, books.prove_dated())
     numbers = range(1, len(plan.terms.lines) + 1)
     unchecked = [n for n in numbers if not _check_line(books, plan, plan.summary, n, year, rows)]
     return Checked(plan, plan.summary, rows, tuple(unchecked))

@@ -17,7 +17,7 @@ from node.backoffice.surplus.balances import Year
 from node.common.errors import OperationError
 from node.store.store import Store
 from protocol.contracts.members.records import get_member
-from protocol.contracts.surplus.records import get_plan
+from protocol.contracts.surplus.records import get_plan, is_dated
 from protocol.errors import CallFailed
 from protocol.vm.view import View
 
@@ -34,7 +34,7 @@ def make_list(store: Store, folder: Path, number: int, fetched: Fetched | None =
     """
     with store.view() as state:
         plan = get_plan(View(state), number)
-    year = Year(plan.first_day, store.genesis().utc_offset_seconds)
+        year = Year(plan.first_day, store.genesis().utc_offset_seconds, is_dated(View(state), number))
     payout = compute_list(store, plan.terms, year, fetched)
     folder.mkdir(mode=0o700, exist_ok=True)
     with store.view() as state:

@@ -1,30 +1,36 @@
 """`coop treasury journal`: bookings by hand, of equipment, debts, and other income and cost."""
 
+import datetime
 import re
 from typing import Annotated, Any, Final
 
 from cyclopts import App, Parameter
 
 from node.cli.member.actions import act, act_and_show, show_receipt
-from node.cli.member.actor import open_actor, open_words
+from node.cli.member.actor import Actor, open_actor, open_words
 from node.cli.member.filing import warn_of_needs
 from node.cli.member.member_session import session, tr
 from node.client.arguments import NOTHING, CallParser
 from node.client.describe.calls import describe_call
-from node.client.json_values import kind_value
+from node.client.directory import read_upload
+from node.client.json_values import from_hex, kind_value
 from node.client.queries import query_all, run_query
 from node.common.failure import Exit, Failure
 from node.common.i18n.message import _
 from node.common.i18n.shared_messages import NOTHING_SIGNED
-from node.common.parsing import normalise, parse_amount
+from node.common.journal.memo_text import format_line
+from node.common.journal.model import Days
+from node.common.parsing import normalise, parse_amount, parse_date
+from protocol.codec import Value
 from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.treasury import bookings
+from protocol.contracts.treasury.account_names import NAMED_CLASSES
 from protocol.contracts.treasury.cash_entries import HELD_CLASSES, MONEY_CLASSES
 from protocol.contracts.treasury.general import GENERAL_CLASSES
 from protocol.contracts.treasury.records import PaymentState
 from protocol.contracts.treasury.rules import TreasuryRules
 from protocol.params import UINT32_MAX
-from protocol.vm.records import from_value, shape_of
+from protocol.vm.records import from_value, replace, shape_of
 
 book_app = App(name="journal")
 
@@ -41,6 +47,9 @@ def book(
     *,
     voucher: str = NOTHING,
     year: int = 0,
+    date: str = "",
+    description: str = "",
+    payee: str = "",
     currency: str = "",
     dry_run: bool = False,
 ) -> None:
@@ -57,14 +66,16 @@ def book(
         amount: As in 100 or 100.50.
         voucher: Hash of the supporting document: @FILE or 0x-hex.
         year: The previous business year, for an entry that belongs to it; possible until that year is closed.
+        date: Date of the voucher, which decides the entry's year. Without it, the day of approval does.
+        description: What the entry is for. The member directory keeps it, and the general ledger shows it.
+        payee: Name of the supplier, which is kept with the description.
         currency: Currency code, if the co-op has several currencies.
         dry_run: Show what would happen, without signing or sending anything.
     """
     actor = open_actor()
     words, fields = actor.words, {field.name: field for field in bookings.book.arguments}
     asset = words.find_asset(currency)
-    versions = {one["contract"]: one["version"] for one in words.client.call("registry_versions")["value"]}
-    takes_cash = TreasuryRules.among(versions).cash_entries
+    takes_cash = _fetch_rules(words).cash_entries
     entry = bookings.Entry(
         asset.number,
         _parse_side(debit, words, asset.number, takes_cash),
@@ -73,9 +84,46 @@ def book(
         document=words.read(fields["document"], voucher, {}),  # type: ignore[arg-type]
         year=words.read(fields["year"], str(year), {}),  # type: ignore[arg-type]
     )
-    call = bookings.book.instruction(entry)
+    day, filing = _parse_day(date, year, words), list[Value]()
+    if (description or payee) and not dry_run:
+        entry, filing = _upload_description(actor, entry, description, payee)
+    call = bookings.make_request(entry, day)
     warn_of_needs(actor, call)
-    show_receipt(act(actor, (call,), dry_run=dry_run), words)
+    show_receipt(act(actor, (call, *filing), dry_run=dry_run), words)
+
+
+@book_app.command(name="accounts")
+def list_accounts(*, currency: str = "") -> None:
+    """List the income and expense accounts that the co-op has named.
+
+    Args:
+        currency: Currency code, if the co-op has several currencies.
+    """
+    words = open_words(session.client(), session.home.chain().genesis)
+    asset = words.find_asset(currency).number
+    rows = [
+        {"class": one, **row}
+        for one in (NAMED_CLASSES if _fetch_rules(words).named_accounts else ())
+        for row in query_all(words.client, "treasury_accountNames", "sub", **{"asset": asset, "class": one})
+    ]
+    lines = [f"{row['class']}.{row['sub']:<6} {format_line(row['name'])}" for row in rows]
+    session.terminal.show(rows, "\n".join(lines) or tr("No account has been named yet."))
+
+
+@book_app.command(name="name-account")
+def give_name(account: str, name: str, /, *, currency: str = "", dry_run: bool = False) -> None:
+    """Add an income or expense account, or rename one; the board decides.
+
+    Args:
+        account: A general ledger account such as 5020 for a new account within it, or 5020.3 to rename that.
+        name: Such as Salaries. It is public, so do not use a person's name.
+        currency: Currency code, if the co-op has several currencies.
+        dry_run: Show what would happen, without signing or sending anything.
+    """
+    words = open_words(session.client(), session.home.chain().genesis)
+    account_class, __, sub = normalise(account).partition(".")
+    typed = [words.find_asset(currency).symbol, account_class, sub or "0", name]
+    act_and_show([("treasury.name_account", typed)], dry_run=dry_run)
 
 
 @book_app.command(name="list")
@@ -112,6 +160,31 @@ def reject(booking: Annotated[int, Parameter(name="ENTRY")], /, *, dry_run: bool
         if row["booking"] == booking:
             session.terminal.note(_describe(row, actor.words))
     show_receipt(act(actor, (call,), dry_run=dry_run), actor.words)
+
+
+def _fetch_rules(words: CallParser) -> TreasuryRules:
+    versions = words.client.call("registry_versions")["value"]
+    return TreasuryRules.among({one["contract"]: one["version"] for one in versions})
+
+
+def _parse_day(text: str, year: int, words: CallParser) -> int:
+    """Read the date of a voucher; 0 if there is none."""
+    if not text:
+        return 0
+    if year or not _fetch_rules(words).dated_vouchers:
+        why = _("--date needs the newest rules of the treasury, and does not go with --year.")
+        raise Failure(NOTHING_SIGNED, why, _("use only --date, or only --year"), "cli.usage", Exit.USAGE)
+    date = parse_date(text, datetime.datetime.fromtimestamp(words.now, words.zone).date())
+    return Days.between(date, None).first or 1  # The ledger refuses so early a day.
+
+
+def _upload_description(
+    actor: Actor, entry: bookings.Entry, *texts: str
+) -> tuple[bookings.Entry, list[Value]]:
+    """Return the entry with a note as its document, and the calls that file the note."""
+    voucher = f"0x{entry.document.hex()}" if any(entry.document) else ""
+    upload = actor.signer.call("directory_putNote", text=" · ".join(filter(None, (*texts, voucher))))
+    return replace(entry, document=from_hex(upload["commitment"])), read_upload(actor.signer, upload)
 
 
 def _parse_side(text: str, words: CallParser, asset: int, takes_cash: bool) -> bookings.Side:
@@ -165,12 +238,14 @@ def _describe(row: dict[str, Any], words: CallParser) -> str:
     """Write a booking as it was asked for, and how far it has come."""
     plain = kind_value(shape_of(bookings.BookingAnswer).kind, row, session.home.chain().hrp, "booking")
     record = from_value(bookings.BookingAnswer, plain).record
+    has_dates = _fetch_rules(words).dated_vouchers
+    day = run_query(words.client, "treasury_voucherDay", booking=row["booking"]) if has_dates else None
     names = tr(", ").join(map(session.home.name_of, record.approvals)) or tr("nobody yet")
     text = tr(
         "journal entry {number} requested by {who}: {call}\n  approved by {names}",
         number=row["booking"],
         who=session.home.name_of(record.requester),
-        call=describe_call(bookings.book.instruction(record.entry), words),
+        call=describe_call(bookings.make_request(record.entry, int(day or 0)), words),
         names=names,
     )
     if record.state == PaymentState.APPROVED:

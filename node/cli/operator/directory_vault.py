@@ -39,6 +39,12 @@ def open_directory_vault(config: Config) -> DirectoryVault:
     return DirectoryVault(config.home, derive_vault_key(node_key))
 
 
+def find_directory_vault(config: Config) -> DirectoryVault | None:
+    """Open the directory's vault, or return None if this node does not hold the directory."""
+    with closing(Store.open(config.store_path, readonly=True)) as store:
+        return open_directory_vault(config) if holds_directory(config, store) else None
+
+
 def read_directory_names(config: Config) -> dict[Address, str]:
     """Return the name of each account that has a record; none if this node does not hold the directory."""
     with closing(Store.open(config.store_path, readonly=True)) as store:

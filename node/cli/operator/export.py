@@ -2,6 +2,7 @@
 
 from collections.abc import Callable, Mapping
 from contextlib import closing
+from dataclasses import replace
 from functools import partial
 from pathlib import Path
 from typing import Annotated, Final
@@ -12,7 +13,7 @@ from node.backoffice.accounting.formats import REPORTS, Writer, Written
 from node.backoffice.accounting.source import Options, open_source, refuse
 from node.backoffice.register import UNKNOWN, identify_members, read_vault
 from node.cli.export_options import choose_mark, list_cautions, parse_days, parse_format, save_export
-from node.cli.operator.directory_vault import read_directory_names
+from node.cli.operator.directory_vault import find_directory_vault, read_directory_names
 from node.cli.operator.import_options import RegistrarOptions, open_registrar
 from node.cli.operator.target_node import TargetNode, find_place
 from node.cli.session import session, tr
@@ -56,6 +57,7 @@ def export(
     wallet: Path | None = None,
     key: Annotated[str | None, Parameter(name="--as")] = None,
     bom: bool = False,
+    headings: bool = False,
 ) -> None:
     """Export the journal or another accounting report to a file, from a stopped or running node.
 
@@ -64,7 +66,7 @@ def export(
             also beancount, ofx and camt053.
         out: File to write.
         report: journal, ledger, trial-balance, results, balance-sheet, balances, dormant, late-loans, tax,
-            plan or statement. Default: journal.
+            plan, posted-later or statement. Default: journal.
         from_day: First day, such as 2026-07-01.
         to_day: Last day.
         year: Business year, instead of the first and the last day.
@@ -78,12 +80,14 @@ def export(
         wallet: Directory of your keys, as used by `coop`. Default: the founder's, or else COOP_HOME.
         key: Name of the registrar's key, if there are several keys.
         bom: Begin the CSV with a byte order mark, which Excel needs to read it as UTF-8.
+        headings: Give the income statement and the balance sheet headings and named totals.
     """
     place = find_place()
     config = place.configs[0]
     choose_vocabulary(config.chinese_words)
     find_name = _choose_names(place, RegistrarOptions(wallet, key)) if names else None
     options = Options(config.home, currency, find_name, account, plan, budget, settings, year, post_closing)
+    options = replace(options, headings=headings, vault=find_directory_vault(config) if names else None)
     export_books(config.store_path, form, out, from_day, to_day, report, options, bom=bom)
 
 

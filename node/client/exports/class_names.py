@@ -2,6 +2,7 @@
 
 from typing import Final
 
+from node.client.exports.adjustments import CUT_OFF_CLASS
 from node.common.i18n.message import Translator, _
 from protocol.contracts.ledger.chart import Chart
 
@@ -53,5 +54,5 @@ CLASS_NAMES: Final = {
 
 def name_class(account_class: int, tr: Translator) -> str:
     """Return the name of a class; one that a plugin or a vote has opened goes by its number."""
-    name = CLASS_NAMES.get(account_class)
+    name = _("year-end cut-off") if account_class == CUT_OFF_CLASS else CLASS_NAMES.get(account_class)
     return tr(name) if name else tr("class {n}", n=account_class)

@@ -5,6 +5,7 @@ A test checks that each posting code has a description.
 
 from typing import Final
 
+from node.client.exports.adjustments import ADJUSTED, ADJUSTMENT_REVERSED, is_adjustment
 from node.common.i18n.message import Message, _, declared
 from node.common.journal.memo_text import format_memo
 from node.common.journal.model import ExportContext, format_ref
@@ -115,6 +116,10 @@ CODES: Final = {
     PostingCode.BANK_OPENING: _("opening balance of a linked bank account", "posting"),
     PostingCode.BROUGHT_IN: _("balance of the old books", "posting"),
 }
+_ADJUSTMENTS: Final = {
+    ADJUSTED: _("year-end adjustment", "posting"),
+    ADJUSTMENT_REVERSED: _("year-end adjustment reversed", "posting"),
+}
 _TAKEN_BACK: Final = {
     (PostingCode.LOAN_ACCRUED, Chart.INTEREST_RECEIVABLE): CODES[PostingCode.LOAN_ACCRUED_BACK],
     (PostingCode.LOAN_PENALTY, Chart.PENALTIES_RECEIVABLE): _("loan {loan}: penalty taken back", "posting"),
@@ -157,6 +162,8 @@ def find_movement(code: int, ref: bytes) -> tuple[Message, int] | None:
 
 def describe(posting: Posting, place: ExportContext) -> str:
     """Say what a movement was; the same for both of its accounts."""
+    if is_adjustment(posting):
+        return place.tr(_ADJUSTMENTS[posting.code])
     if moved := find_movement(posting.code, posting.ref):
         return place.tr(moved[0], number=moved[1])
     savings = posting.account if class_of(posting.account) in SAVINGS_CLASSES else posting.contra
@@ -222,6 +229,8 @@ def describe_memo(posting: Posting, place: ExportContext) -> str:
 
 def describe_purpose(posting: Posting, place: ExportContext) -> str:
     """Return the one text for a form that has room for one: the memo, else what it was with its slip."""
+    if is_adjustment(posting):
+        return ": ".join(filter(None, (describe(posting, place), describe_memo(posting, place))))
     is_loan = posting.code in _LOAN_CODES and len(posting.ref) == _LOAN_REF_BYTES
     is_said = (
         is_loan

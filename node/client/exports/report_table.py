@@ -6,7 +6,7 @@
 import datetime
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
-from typing import Final, NamedTuple, TypeAlias
+from typing import Final, Literal, NamedTuple, TypeAlias
 
 from node.client.exports.descriptions import describe, describe_memo, name_other_party, name_party
 from node.common.i18n.message import Message, _
@@ -28,6 +28,7 @@ class Figure(NamedTuple):
 
 
 Cell: TypeAlias = str | int | Figure | datetime.date | None
+Style: TypeAlias = Literal["heading", "account", "part", "total"]
 
 
 class Column(NamedTuple):
@@ -39,11 +40,18 @@ class Column(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class Table:
-    """A report. Its rows may be walked only once."""
+    """A report. Its rows may be walked only once.
+
+    Args:
+        styles: of each row of a financial statement that has headings; else empty.
+        is_by_posting_day: it leaves out what is dated in its days and posted later, except at a year's end.
+    """
 
     title: str
     columns: Sequence[Column]
     rows: Iterable[Sequence[Cell]]
+    styles: Sequence[Style] = ()
+    is_by_posting_day: bool = False
 
 
 def make_columns(**headings: Message) -> tuple[Column, ...]:

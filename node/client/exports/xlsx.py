@@ -33,7 +33,11 @@ def write_table(table: Table, place: ExportContext, about: Sequence[tuple[str, C
     for at, row in enumerate(table.rows):
         if at and not at % SHEET_ROWS_MAX:
             sheet = _add_sheet(book, table, place)
-        sheet.append([_make_cell(sheet, value) for value in row])
+        cells = [_make_cell(sheet, value) for value in row]
+        if table.styles and table.styles[at] in ("heading", "total"):
+            for cell in filter(None, cells):
+                cell.font = Font(bold=True)
+        sheet.append(cells)
     sheet = book.create_sheet(tr("About"))
     sheet.column_dimensions["A"].width = sheet.column_dimensions["B"].width = 28
     lines: list[tuple[str, Cell]] = [

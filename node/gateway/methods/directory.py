@@ -7,9 +7,8 @@ from typing import Annotated, Any, Final, Literal, TypeAlias
 
 import msgspec
 
-from node.backoffice.audit.finding_text import FINDING_TOPIC
 from node.backoffice.directory.details import FIELD_CHARS_MAX, Contacts, Details
-from node.backoffice.directory.items import CHANGES_MAX, Document, Original
+from node.backoffice.directory.items import CHANGES_MAX, FINDING_TOPIC, Document, Original
 from node.backoffice.directory.pending import compare, list_pending
 from node.backoffice.directory.reading import Files, find_document, find_member_number
 from node.backoffice.directory.search import read_member_number

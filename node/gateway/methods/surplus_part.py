@@ -21,8 +21,9 @@ from node.gateway.methods.param_types import AddressParam, Params
 from node.gateway.permissions.common import SURPLUS_READERS
 from node.gateway.schemas import Form
 from node.gateway.service import Call
+from protocol.contracts.ledger.accounts import ACCOUNT_BYTES, AccountName
 from protocol.contracts.ledger.chart import Chart
-from protocol.contracts.members.records import find_by_account, find_member, get_member
+from protocol.contracts.members.records import MEMBERS, find_by_account, find_member, get_member
 from protocol.contracts.savings import records as savings
 from protocol.contracts.shares import records as shares
 from protocol.contracts.shares.methods import may_buy
@@ -31,13 +32,19 @@ from protocol.contracts.surplus.allocation import compute_steps
 from protocol.contracts.surplus.plans import read_books
 from protocol.contracts.surplus.records import Plan, Summary
 from protocol.contracts.surplus.rows import count_samples, derive_salt, encode_rows
+from protocol.contracts.treasury.value_dates import DATED_ROWS
 from protocol.merkle.proof import list_root, prove_item
 from protocol.params import STATE_KEY_BYTES_MAX
 from protocol.types import Address
 from protocol.vm.view import View
 
 _Number = Annotated[int, msgspec.Meta(ge=1, le=(1 << 32) - 1)]
-_SHARED: Final = (surplus.PLANS.prefix, surplus.MEASURES.prefix, shares.CLASSES.prefix)
+_SHARED: Final = (
+    surplus.PLANS.prefix,
+    surplus.DATED_PLANS.prefix,
+    surplus.MEASURES.prefix,
+    shares.CLASSES.prefix,
+)
 """Records that every member may have proven."""
 
 
@@ -99,7 +106,7 @@ class PartForm(Form):
     computed. `proposal` is the vote that would declare it, `refusal` the code with which that would fail
     today, or 0. `waits` is there to be claimed. `members` are the account's numbers as a member, `savings`
     its open savings accounts. `keptAsMoney`: shares take nothing of who has left or died, so `kept` of the
-    rows is paid with `paid`.
+    rows is paid with `paid`. `isDated`: points go by value dates.
     """
 
     height: int
@@ -119,6 +126,7 @@ class PartForm(Form):
     members: list[int]
     savings: list[int]
     kept_as_money: bool
+    is_dated: bool
 
 
 async def get_part(call: Call, params: PartParams) -> PartForm | None:
@@ -163,6 +171,7 @@ async def get_part(call: Call, params: PartParams) -> PartForm | None:
                 for key in savings.ACCOUNTS.scan_index(view, savings.BY_MEMBER, one)
             ],
             any(_is_kept_as_money(view, plan, row) for row in rows),
+            surplus.is_dated(view, number),
         )
 
 
@@ -228,9 +237,8 @@ def _list_rows(
 async def get_own_statement(call: Call, params: StatementParams) -> StatementForm:
     """Return the postings of one's share capital or savings, also of a closed account and after leaving."""
     is_capital = params.account_class == Chart.SHARE_CAPITAL
-    is_saved = params.account_class in (Chart.SAVINGS, Chart.TERM_DEPOSITS)
     with call.view() as view:
-        member = params.sub if is_capital else _find_saver(view, params.sub) if is_saved else 0
+        member = _find_owner(view, params.account_class, params.sub)
         _check_own(call, view, member, params.address, "surplus_getStatement")
     keeper = call.name(shares.ADDRESS_OF if is_capital else savings.ADDRESS_OF)
     return await get_statement(call, msgspec.structs.replace(params, address=keeper))
@@ -246,12 +254,22 @@ async def get_record(call: Call, params: RecordParams) -> RecordProof:
 
 
 def _find_holder(view: View, key: bytes) -> int:
-    """Return the member whom a record of shares, savings or notes is about; 0 for any other key."""
-    for table in (shares.HELD_AT, surplus.NOTES, savings.ACCOUNTS, savings.CLOSED):
+    """Return the member whose points follow from a record; 0 for any other key."""
+    if key.startswith(DATED_ROWS.prefix) and len(key) == len(DATED_ROWS.key(bytes(ACCOUNT_BYTES), 0)):
+        name = AccountName.from_key(DATED_ROWS.parts(key)[0])
+        return _find_owner(view, name.class_, name.sub)
+    for table in (MEMBERS, shares.HELD_AT, surplus.NOTES, savings.ACCOUNTS, savings.CLOSED):
         if key.startswith(table.prefix) and len(key) == len(table.key(*[0] * len(table.key_fields))):
             parts = dict(zip([field.name for field in table.key_fields], table.parts(key), strict=True))
             return int(parts["member"]) if "member" in parts else _find_saver(view, int(parts["account"]))
     return 0
+
+
+def _find_owner(view: View, account_class: int, sub: int) -> int:
+    """Return the member of an account of share capital or savings; 0 for any other."""
+    if account_class in (Chart.SAVINGS, Chart.TERM_DEPOSITS):
+        return _find_saver(view, sub)
+    return sub if account_class == Chart.SHARE_CAPITAL else 0
 
 
 def _find_saver(view: View, account: int) -> int:

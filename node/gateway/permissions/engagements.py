@@ -202,11 +202,13 @@ def _of_report(call: Call, parties: Parties, params: Any) -> Need:
         )
         | names
     )
+    if report == "posted-later":
+        scope = Scope.BOOKS | names
     if report == "entries":
         scope = _find_class_scope(params.account_class) | names
     if report in ("dormant", "guarantor-claims", "plan"):
         return Need(scope, _find_days(call, call.height))
-    is_of_one_day = report in ("balance-sheet", "balances", "late-loans") and params.to_day
+    is_of_one_day = report in ("balance-sheet", "posted-later", "balances", "late-loans") and params.to_day
     return Need(scope, (params.to_day,) * 2) if is_of_one_day else _of_postings(scope, params, ())
 
 

@@ -76,22 +76,28 @@ def is_linked(view: View, account: bytes) -> bool:
     return name.class_ == Chart.BANK and find_link(view, name.owner, name.asset) is not None
 
 
-def post_in_transit(ctx: Context, debit: bytes, credit: bytes, amount: int, code: int, ref: bytes) -> None:
-    """Post a leg, with class 1030 and an open item in the place of each side that is a linked account."""
+def post_in_transit(
+    ctx: Context, debit: bytes, credit: bytes, amount: int, code: int, ref: bytes, day: int = 0
+) -> None:
+    """Post a leg, with class 1030 and an open item in the place of each side that is a linked account.
+
+    Args:
+        day: of the item, by which a statement's line finds it; 0: today.
+    """
     view, asset = ctx.view, AccountName.from_key(debit).asset
-    debit, credit = _divert(ctx, debit, -amount), _divert(ctx, credit, amount)
+    debit, credit = _divert(ctx, debit, -amount, day), _divert(ctx, credit, amount, day)
     if debit != credit:  # between two linked accounts there are only the two items
         before = count_money(view, debit, credit)
         post(view, ctx.environment, debit, credit, amount, code, ref)
         change_issued(view, asset, count_money(view, debit, credit) - before)
 
 
-def _divert(ctx: Context, account: bytes, credited: int) -> bytes:
+def _divert(ctx: Context, account: bytes, credited: int, day: int) -> bytes:
     name = AccountName.from_key(account)
     link = find_link(ctx.view, name.owner, name.asset) if name.class_ == Chart.BANK else None
     if link is None:
         return account
-    open_transit_item(ctx.view, link.account, name.asset, ctx.environment.day, credited)
+    open_transit_item(ctx.view, link.account, name.asset, day or ctx.environment.day, credited)
     return waiting_key(Chart.IN_TRANSIT, name.asset)
 
 

@@ -31,7 +31,7 @@ _ALSO_FOR_PREPARERS: Final = (
     "treasury.book_dated",
     "bank.release_entry",
 )
-_PREPARED_FOR_THE_BOARD: Final = ("treasury.close_year", "surplus.plan")
+_PREPARED_FOR_THE_BOARD: Final = ("treasury.close_year", "treasury.name_account", "surplus.plan")
 """Staff may file these, and a resolution still decides them."""
 _ALSO_FOR_THE_BOARD: Final = ("assets.set_cashier", "members.attest_kyc")
 """A resolution may appoint a teller within the cash ceiling, and verify a registrar, who cannot do so alone.

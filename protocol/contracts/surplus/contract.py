@@ -83,3 +83,5 @@ VERSION_2: Final = replace(
     version=2,
     oldest_pin=1,
 )
+
+VERSION_3: Final = replace(VERSION_2, version=3, tables=(*VERSION_2.tables, records.DATED_PLANS))

@@ -28,10 +28,12 @@ from protocol.contracts.surplus.records import (
     ADDRESS_OF,
     CONFIRMATIONS,
     COUNTER,
+    DATED_PLANS,
     DECLARATIONS,
     ID,
     RULES,
     Confirmation,
+    DatedPlan,
     Declaration,
     Line,
     Plan,
@@ -49,6 +51,7 @@ from protocol.contracts.surplus.records import (
     payable_key,
     put_plan,
 )
+from protocol.contracts.surplus.rules import SurplusRules
 from protocol.contracts.treasury.closing import closed_key, post_closed
 from protocol.contracts.treasury.cut_off import note_accrued
 from protocol.contracts.treasury.funds import Funded, fund_balance, open_fund
@@ -123,6 +126,8 @@ def plan(ctx: Context, terms: Inline[Terms]) -> PlanId:
     calendar, number = get_calendar(view), COUNTER.count_up(view, "plans")
     first_day, last_day = calendar.compute_first_day(terms.year), calendar.compute_last_day(terms.year)
     put_plan(ctx, number, Plan(terms, max(first_day, 0), last_day))
+    if SurplusRules.of(ctx).value_dates:
+        DATED_PLANS.put(view, DATED_PLANS.key(number), DatedPlan(ctx.environment.day))
     return number
 
 

@@ -373,6 +373,20 @@ def put_plan(ctx: Context, number: int, plan: Plan) -> None:
     ctx.emit(PlanTurned(number, plan.state))
 
 
+class DatedPlan(Record):
+    """Plans whose patronage goes by value dates. That of any other goes by the days of posting."""
+
+    submitted: Annotated[Uint32, "day"]
+
+
+DATED_PLANS: Final = Table(ID, 135, "dated_plan", (uint_key("plan", 32),), DatedPlan)
+
+
+def is_dated(view: View, plan: int) -> bool:
+    """Return whether the patronage of a plan goes by value dates."""
+    return DATED_PLANS.get(view, DATED_PLANS.key(plan)) is not None
+
+
 def get_plan(view: View, number: int) -> Plan:
     """Return a plan, or fail with NO_PLAN."""
     return PLANS.need(view, PLANS.key(number), SurplusError.NO_PLAN, "surplus.plan", number)

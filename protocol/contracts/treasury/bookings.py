@@ -321,10 +321,9 @@ def _post(ctx: Context, number: int, row: Booking) -> int:
     debit, credit = _find_key(ctx, entry.asset, entry.debit), _find_key(ctx, entry.asset, entry.credit)
     open_general(view, debit)
     open_general(view, credit)
-    if entry.year and not day:
-        day = get_calendar(view).compute_last_day(entry.year)
-    with cut_off.dated(ctx, day or ctx.environment.day, PostingCode.BOOKED):
-        cash_entries.post_entry(ctx, debit, credit, entry.amount, number.to_bytes(6, "big"))
+    undated = get_calendar(view).compute_last_day(entry.year) if entry.year else ctx.environment.day
+    with cut_off.dated(ctx, day or undated, PostingCode.BOOKED):
+        cash_entries.post_entry(ctx, debit, credit, entry.amount, number.to_bytes(6, "big"), day)
     if entry.year and not TreasuryRules.of(ctx).cut_off:
         note_late(ctx, entry.asset, entry.debit.class_, entry.credit.class_, entry.amount)
     return _put(ctx, number, replace(row, state=PaymentState.PAID))

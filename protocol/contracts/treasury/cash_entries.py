@@ -70,15 +70,18 @@ def check_money(view: View, debit: AccountName, credit: AccountName, amount: int
         check_float(compute_float(view, debit.key), limit, amount)
 
 
-def post_entry(ctx: Context, debit: bytes, credit: bytes, amount: int, ref: bytes) -> None:
+def post_entry(ctx: Context, debit: bytes, credit: bytes, amount: int, ref: bytes, day: int) -> None:
     """Post a journal entry, and keep the issued total equal to the money at banks and in tills.
 
     A side that is a linked bank account goes to class 1030, until the bank reports it.
+
+    Args:
+        day: of the voucher; 0: it has none.
     """
     view, names = ctx.view, (AccountName.from_key(debit), AccountName.from_key(credit))
     note_posting(ctx, debit, credit, amount, is_journal_entry=True)
     if is_linked(view, debit) or is_linked(view, credit):
-        post_in_transit(ctx, debit, credit, amount, PostingCode.BOOKED, ref)
+        post_in_transit(ctx, debit, credit, amount, PostingCode.BOOKED, ref, day)
         return
     post(view, ctx.environment, debit, credit, amount, PostingCode.BOOKED, ref)
     more = amount * ((names[0].class_ in MONEY_CLASSES) - (names[1].class_ in MONEY_CLASSES))

@@ -21,14 +21,16 @@ from protocol.contracts.policies import LeafTag, compute_address
 from protocol.contracts.savings.records import ACCOUNTS_MAX
 from protocol.contracts.security.take_over import OldGuarantee
 from protocol.contracts.shares.take_over import take_over as take_over_shares
-from protocol.contracts.treasury.account_names import take_over_name
+from protocol.contracts.treasury.account_names import list_names, take_over_name
 from protocol.contracts.treasury.errors import TreasuryError
 from protocol.contracts.treasury.take_over import take_over_account, take_over_fund, take_over_line
 from protocol.errors import Code, Rejected
 from protocol.merkle.proof import list_root, prove_item
 from protocol.money import days_from_date
 from protocol.types import PublicKey
+from protocol.vm.program import NO_ACTOR
 from protocol.vm.view import View
+from tests.bench.gas_cases import keep_gas_case
 from tests.protocol.calls import assets, auth, lending, members, registry, savings, shares, treasury
 from tests.protocol.contracts.coop_world import BOARD1, DAY, HASH, REGISTRAR, Coop, attest, check_books
 from tests.protocol.contracts.lending_world import check_lending
@@ -44,6 +46,7 @@ from tests.protocol.contracts.opening_world import (
     loan,
     member,
 )
+from tests.protocol.contracts.test_dormancy import as_part
 from tests.protocol.contracts.voting_world import YES, make_auditor, propose, set_policy, vote
 from tests.protocol.ledger_world import (
     ALICE,
@@ -240,6 +243,15 @@ def test_a_part_runs_once_in_order_and_only_if_it_stands_under_the_root(world: N
     world.put(BOOK, 1, 2, 3)
     world.finish()
     assert world.code(SENDER, opening.finish.instruction(1)) == OpeningError.STATE
+
+
+def test_an_import_names_accounts_and_renames_none(world: Newcomer) -> None:
+    world.gov(treasury.name_account(COOP, 5020, 118, "Salaries"))
+    book = OldBook([take_over_name.instruction(5020, sub, "Rent") for sub in (0, 118, 119)], totals={})
+    world.begin(book)
+    keep_gas_case(world, as_part(treasury.take_over_name(5020, 119, "Rent", actor=NO_ACTOR)))
+    world.put(book, 0)
+    assert list_names(View(world.state), COOP) == {(5020, 118): "Salaries", (5020, 119): "Rent"}
 
 
 def test_take_over_methods_open_to_parts_alone_and_parts_to_nothing_else(world: Newcomer) -> None:

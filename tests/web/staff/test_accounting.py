@@ -94,8 +94,33 @@ def test_step_21_rent_is_paid_an_entry_is_approved_and_each_trial_balance_line_o
     treasurer.see("5020 Other expenses 0.00 900.00 0.00 900.00")
     inspect(treasurer, "accounting-trial-balance")
     open_each_line(treasurer)
-    treasurer.see("Journal entry no. 1 5020 Other expenses 1010 Bank · Juma Zubasha 900.00")
+    treasurer.see(f"Journal entry no. 1: {RENT} 5020 Other expenses 1010 Bank · Juma Zubasha 900.00")
     inspect(treasurer, "accounting-entries")
+
+
+def test_a_named_account_takes_a_dated_bill_and_appears_in_the_income_statement(office):
+    treasurer = office.laptop("treasurer", "accounting/accounts")
+    treasurer.fill("Name", "Salaries")
+    treasurer.click("Request the name")
+    treasurer.sign("Salaries", button="Send to the board")
+    (request,) = office.coop.ask("controls", "requests", None)
+    for director in office.coop.directors[: len(office.coop.directors) // 2 + 1]:
+        assert office.coop.approve(director, request.request).is_ok
+    treasurer.see("5020.1 Salaries Other expenses")
+    inspect(treasurer, "accounting-accounts")
+
+    treasurer.go("accounting/expenses")
+    select(treasurer, "account", "5020 Salaries")
+    select(treasurer, "source", "Not paid yet")
+    enter(treasurer, "day", format_day(office.coop.today - 1))
+    for label, text in (("Description", "Wages"), ("Amount", "180,000"), ("Payee", "Staff")):
+        treasurer.fill(label, text)
+    treasurer.click("Request payment")
+    treasurer.sign("debit 5020 Salaries", "It is dated", "Wages · Staff")
+    approve_entry(office, 1, "5020.1 Salaries", "Voucher date")
+    treasurer.go("reports/results")
+    treasurer.see("Of it: Salaries 180,000.00", "Total expenses", "count on the day of posting")
+    inspect(treasurer, "reports-named-accounts")
 
 
 def test_a_payment_list_shows_its_bad_rows_and_is_paid_once(office, tmp_path):

@@ -7,6 +7,7 @@ from typing import Annotated, Any, Final
 
 import msgspec
 
+from node.backoffice.account_names import list_sub_accounts
 from node.backoffice.accounting.checklist import compare_statement
 from node.backoffice.accounting.month_end import check_month
 from node.backoffice.accounting.payment_lists import Batch, check_batch, count_payments
@@ -52,8 +53,10 @@ from protocol.contracts.directory.records import COOP
 from protocol.contracts.ledger.accounts import REF_BYTES_MAX
 from protocol.contracts.surplus.records import PlanState
 from protocol.contracts.treasury import records as treasury
-from protocol.contracts.treasury.bookings import BOOKING_COUNTER, BOOKINGS, Side
+from protocol.contracts.treasury.account_names import NAMED_CLASSES
+from protocol.contracts.treasury.bookings import BOOKING_COUNTER, BOOKINGS, Side, find_day
 from protocol.contracts.treasury.general import GENERAL_CLASSES
+from protocol.contracts.treasury.rules import TreasuryRules
 from protocol.contracts.treasury.years import get_calendar
 from protocol.crypto import sha256
 from protocol.params import ARGUMENT_LIST_ITEMS_MAX
@@ -86,10 +89,21 @@ class LedgerAccount(Form):
     code: int
     name: str
     holder: str | None
+    sub: int = 0
+
+
+class ChartOfAccounts(Form):
+    """The sub-accounts that have names, and the general ledger accounts in which the board can name more."""
+
+    named: list[LedgerAccount]
+    parents: list[LedgerAccount]
 
 
 class ListedEntry(Form):
-    """A journal entry, which is requested, approved, paid or rejected. `due` is 0 until it is approved."""
+    """A journal entry, which is requested, approved, paid or rejected.
+
+    `due` is 0 until it is approved, and `day` is the date of its voucher.
+    """
 
     number: int
     debit: LedgerAccount
@@ -100,6 +114,7 @@ class ListedEntry(Form):
     requester: str
     state: str
     due: int
+    day: int | None
 
 
 class ListedPayment(Form):
@@ -135,6 +150,7 @@ class EntryLists(Form):
     lines: list[BudgetLine]
     tills: list[TillStatus]
     open_year: int | None
+    takes_dates: bool
 
 
 class Voucher(Form):
@@ -261,7 +277,20 @@ async def list_entries(call: Call, params: AssetParams) -> EntryLists:
             ],
             [write_till(call, one) for one in list_tills(books, make_moment(call, view), asset)],
             find_open_year(books, asset),
+            TreasuryRules.after(view).dated_vouchers,
         )
+
+
+async def get_chart(call: Call, params: AssetParams) -> ChartOfAccounts:
+    """List the named accounts of a currency."""
+    tr = Translator(call.language)
+    with open_books(call, params.asset) as books:
+        names = list_sub_accounts(books.view, params.asset, tr)
+        parents = NAMED_CLASSES if TreasuryRules.after(books.view).named_accounts else ()
+    return ChartOfAccounts(
+        [LedgerAccount(code, name, None, sub) for (code, sub), name in names.items()],
+        [LedgerAccount(code, name_class(code, tr), None) for code in parents],
+    )
 
 
 async def get_vouchers(call: Call, params: VouchersParams) -> list[Voucher]:
@@ -282,9 +311,13 @@ def _count_down(newest: int) -> range:
 
 
 def _list_entries(call: Call, view: View, asset: int, newest: int) -> Iterator[ListedEntry]:
+    tr = Translator(call.language)
+    names = list_sub_accounts(view, asset, tr)
+
     def write_side(side: Side) -> LedgerAccount:
         holder = None if side.holder is None else call.name(side.holder)
-        return LedgerAccount(side.class_, name_class(side.class_, Translator(call.language)), holder)
+        name = names.get((side.class_, side.sub)) or name_class(side.class_, tr)
+        return LedgerAccount(side.class_, name, holder, side.sub)
 
     for number in _count_down(newest):
         row = BOOKINGS.get(view, BOOKINGS.key(number))
@@ -297,6 +330,7 @@ def _list_entries(call: Call, view: View, asset: int, newest: int) -> Iterator[L
                 requester=call.name(row.requester),
                 state=choice_json(treasury.PaymentState, row.state),
                 due=row.due,
+                day=find_day(view, number) or None,
             )
 
 
@@ -400,6 +434,15 @@ METHODS: tuple[Method[Any], ...] = (
         list_entries,
         BOOKS_ERRORS,
         access=Access(offices=ACCOUNTING, log=Log.NEVER, auditor=engagements.BOOKS_TODAY),
+    ),
+    Method(
+        "staff_getChartOfAccounts",
+        AssetParams,
+        ChartOfAccounts,
+        "The sub-accounts of the general ledger that have names.",
+        get_chart,
+        BOOKS_ERRORS,
+        access=Access(offices=(CUSTODIAN, *ACCOUNTING), log=Log.NEVER, auditor=engagements.BOOKS_TODAY),
     ),
     Method(
         "staff_getVouchers",

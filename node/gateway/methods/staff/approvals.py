@@ -6,6 +6,7 @@ from typing import Annotated, Any, Final, Literal
 
 import msgspec
 
+from node.backoffice.account_names import name_general
 from node.backoffice.controls.queue import (
     JOURNAL,
     LOAN,
@@ -57,6 +58,7 @@ from protocol.contracts.directory.entries import Named
 from protocol.contracts.directory.records import COOP
 from protocol.contracts.lending.overrides import REASONS
 from protocol.contracts.members.records import MEMBER, find_by_account
+from protocol.contracts.treasury.bookings import get_booking
 from protocol.errors import Code
 from protocol.params import TX_BYTES_MAX
 from protocol.types import Address, Gas, TxId
@@ -65,6 +67,7 @@ from protocol.vm.kinds import HASH
 from protocol.vm.view import View
 
 PAGE_ITEMS: Final = 50
+_BOOKING_CALLS: Final = ("treasury.book", "treasury.book_dated")
 
 
 class WorklistParams(Params):
@@ -136,7 +139,8 @@ class WorkItem(Form):
     signatures that it needs from those who are `eligible`. `actions` are what the reader may do: approve,
     reject, decline, withdraw, retry or escalate. `carriedBy` is the request in which its last approval waits,
     or 0. A payment or journal entry has the `purpose` of its voucher, and names for the classes of its
-    accounts. The fields from `request` on are those of `approvals_list`.
+    accounts; `sideNames` are those of its debit and credit. The fields from `request` on are those of
+    `approvals_list`.
     """
 
     item: str
@@ -151,6 +155,7 @@ class WorkItem(Form):
     purpose: str | None
     account_names: dict[int, str]
     decision: WorkDecision | None = None
+    side_names: list[str] = msgspec.field(default_factory=list)
     eligible: list[str] = msgspec.field(default_factory=list)
     missing: int = 0
     stakes: list[ApprovalStake] = msgspec.field(default_factory=list)
@@ -371,7 +376,14 @@ def _find_decided(call: Call, at: StateAtTime, trail: Trail, name: str, reader: 
         found
         if is_shown
         else msgspec.structs.replace(
-            found, program="0x", memo=None, purpose=None, account_names={}, stakes=[], against=[]
+            found,
+            program="0x",
+            memo=None,
+            purpose=None,
+            account_names={},
+            side_names=[],
+            stakes=[],
+            against=[],
         )
     )
 
@@ -393,11 +405,20 @@ def _find_purpose(call: Call, view: View, record: Record, program: bytes) -> str
 def _name_accounts(call: Call, program: bytes) -> dict[int, str]:
     names = {}
     for found in map(name_call, list_calls(program) if program else ()):
-        for side in ("debit", "credit") if found is not None and found.name == "treasury.book" else ():
+        for side in ("debit", "credit") if found is not None and found.name in _BOOKING_CALLS else ():
             match found and unwrap(found.arguments[side]):
                 case (int(number), *_):
                     names[number] = name_class(number, Translator(call.language))
     return names
+
+
+def _name_sides(call: Call, view: View, record: Record) -> list[str]:
+    if record.source != JOURNAL:
+        return []
+    entry, tr = get_booking(view, record.number).entry, Translator(call.language)
+    return [
+        name_general(view, entry.asset, side.class_, side.sub, tr) for side in (entry.debit, entry.credit)
+    ]
 
 
 def _add_filing(at: StateAtTime, record: Record) -> Record:
@@ -428,6 +449,7 @@ def _write_record(call: Call, at: StateAtTime, name: str, record: Record) -> Wor
         _find_purpose(call, view, record, record.program),
         _name_accounts(call, record.program),
         WorkDecision(outcome, None if by is None else call.name(by), time),
+        side_names=_name_sides(call, view, record),
         stakes=[write_stake(call, stake) for stake in record.stakes],
         against=[ApprovalObjection(call.name(one), reason) for one, reason in record.against.items()],
     )
@@ -446,6 +468,7 @@ def _write_task(call: Call, view: View, trail: Trail, task: Task) -> WorkItem:
         memo=read_words(record.memo) or None,
         purpose=_find_purpose(call, view, record, item.program),
         account_names=_name_accounts(call, item.program),
+        side_names=_name_sides(call, view, record),
         decision=None,
         eligible=list(map(call.name, item.eligible)),
         stakes=[write_stake(call, stake) for stake in item.stakes],

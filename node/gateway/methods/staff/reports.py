@@ -51,6 +51,7 @@ ReportName: TypeAlias = Literal[
     "trial-balance",
     "results",
     "balance-sheet",
+    "posted-later",
     "balances",
     "dormant",
     "guarantor-claims",
@@ -71,6 +72,7 @@ class ReportParams(TicketParams, kw_only=True):
     closed_year: Annotated[int, msgspec.Meta(ge=1970, le=9_999)] | None = None
     member: Number | None = None
     account_class: Annotated[int, msgspec.Meta(ge=1_000, le=9_999)] | None = None
+    headings: bool = False
 
 
 class ReportPageParams(ReportParams, kw_only=True):
@@ -99,10 +101,18 @@ class ReportColumn(Form):
 _JsonCell: TypeAlias = str | int | AccountCell | None
 
 
+class ReportRemark(Form):
+    """A line below a report, with or without an amount."""
+
+    text: str
+    amount: str | None
+
+
 class ReportTable(Form):
     """Some of the `total` rows of a report of the books at a `time`, and its last line if that is a total.
 
-    Amounts are minor units, percentages are basis points, and a person is a member number.
+    Amounts are minor units, percentages are basis points, and a person is a member number. With `headings`,
+    `styles` says of each row whether it is a heading, an account, a part of one or a total.
     """
 
     title: str
@@ -113,6 +123,8 @@ class ReportTable(Form):
     rows: list[list[_JsonCell]]
     foot: list[_JsonCell] | None
     total: int
+    styles: list[str]
+    remarks: list[ReportRemark]
 
 
 class ReportPage(Form):
@@ -149,6 +161,11 @@ async def get_report(call: Call, params: ReportPageParams) -> ReportPage:
         rows=list(map(_write_row, rows)),
         foot=None if table.foot is None else _write_row(table.foot),
         total=len(table.rows),
+        styles=list(table.styles[params.skip : params.skip + params.limit]),
+        remarks=[
+            ReportRemark(text, None if figure is None else str(figure.minor))
+            for text, figure in table.remarks
+        ],
     )
     await log_reading(call, "staff_getReport", filter(None, (params.member, *table.list_members(rows))))
     return ReportPage(ticket, page)
@@ -185,6 +202,7 @@ def _identify(params: ReportParams) -> tuple[object, ...]:
         params.closed_year,
         params.member,
         params.account_class,
+        params.headings,
     )
 
 
@@ -231,6 +249,8 @@ def _read_options(call: Call, params: ReportParams) -> Options:
             post_closing=params.closed_year is not None,
             moves_max=REPORT_MOVES_MAX,
             pulse=call.service.report_worker.pulse,
+            headings=params.headings,
+            vault=call.service.directory.find_vault(books.view),
         )
 
 
@@ -249,6 +269,7 @@ _TEXTS: Final = {
     **TICKET_TEXT,
     "report": "as in coopd export, or entries: those behind a line of the trial balance",
     "closedYear": "a business year, for its trial balance after the closing entries",
+    "headings": "whether the income statement and the balance sheet have headings and named totals",
     "member": "whose current account a statement is of",
     "accountClass": "the general ledger account of the entries, such as 1010",
 }

@@ -47,6 +47,8 @@ def test_the_trial_balance_of_the_chain_is_that_of_the_files(tmp_path, sample):
         totals = chain.call("ledger_totals", asset=1)["value"]
         new = Counter({row["class"]: int(row["debitsPosted"]) - int(row["creditsPosted"]) for row in totals})
         assert check_store(chain.store, find_money_faults, books=True).is_sound
+        named = chain.call("treasury_accountNames", asset=1, **{"class": 5020})["value"]
+    assert sample != SACCO or {"Salaries", "Office rent"} <= {row["name"] for row in named}
     assert any(row["class"] == 3990 for row in totals) and new[3990] == 0
     assert new[1120] >= old[1120]
     for books in (old, new):

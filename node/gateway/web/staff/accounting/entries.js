@@ -2,7 +2,7 @@
 import { act } from '../../act.js';
 import { amountField, clearDraft, draft, form, write } from '../../controls.js';
 import { h, redraw } from '../../dom.js';
-import { t } from '../../i18n.js';
+import { dateOfDay, t, today } from '../../i18n.js';
 import { me } from '../../me.js';
 import { amount, price } from '../../money.js';
 import { facts } from '../../parts.js';
@@ -11,11 +11,11 @@ import { describeNeeds, loadNeeds } from '../approvals/needs.js';
 import { list } from '../list.js';
 import { badge, panel, split } from '../parts.js';
 import { loadPeople, memberPicker, person, personText, pickedMember } from '../people.js';
-import { capitalised, selectField, selected } from '../reports/fields.js';
+import { capitalised, dayField, dayOfIso, isoDay, selectField, selected } from '../reports/fields.js';
 import { accountName } from '../reports/table.js';
 import { mayOpen } from '../screens.js';
 import { holds } from '../user.js';
-import { descriptionOf, loadVouchers, recordVoucher, voucherButton, voucherFields } from './vouchers.js';
+import { descriptionOf, loadVouchers, payeeFields, recordVoucher, voucherButton, voucherFields, voucherText } from './vouchers.js';
 
 /** @typedef {import('../list.js').Column} Column */
 
@@ -29,6 +29,7 @@ export async function loadEntries(_rest, access) {
   const mayPost = access.preparesAll || holds('treasurer', 'board');
   const data = await ask({
     lists: ['staff_listEntries', { asset }],
+    chart: mayPost && ['staff_getChartOfAccounts', { asset }],
     banks: mayPost && ['staff_listBankAccounts', { asset }],
   });
   await loadVouchers([...data.lists.entries, ...data.lists.payments]);
@@ -64,7 +65,7 @@ const lastColumns = () => [
     key: 'due',
     label: t('accounting.date'),
     kind: 'day',
-    value: (row) => (row.due ? Math.floor((row.due + me.coop.utcOffset) / 86_400) : null),
+    value: (row) => row.day ?? (row.due ? Math.floor((row.due + me.coop.utcOffset) / 86_400) : null),
   },
   { key: 'amount', label: t('amount'), kind: 'amount' },
   { key: 'state', label: t('accounting.status'), value: stateText, cell: stateCell },
@@ -82,11 +83,12 @@ function expenseList(lists) {
   rows.sort((a, b) => (b.due || Number.MAX_SAFE_INTEGER) - (a.due || Number.MAX_SAFE_INTEGER));
   const source = (row) =>
     row.line ? [t('accounting.fromLine', { name: row.line }), ' · ', person(row.payee)] : accountName(row.credit);
-  return listPanel('expenses', lists, rows, [described(source), ...lastColumns()]);
+  const below = (row) => [row.debit?.sub > 0 && `${capitalised(row.debit.name)} · `, source(row)];
+  return listPanel('expenses', lists, rows, [described(below), ...lastColumns()]);
 }
 
 function journalList(lists) {
-  const forYear = ({ year }) => year > 0 && t('accounting.ofYear', { year });
+  const forYear = ({ day, year }) => (day ? dateOfDay(day) : year > 0 && t('accounting.ofYear', { year }));
   const side = (key) => ({
     key,
     label: t(`accounting.${key}`),
@@ -105,11 +107,15 @@ function journalList(lists) {
 
 // --- forms
 
-/** A side of an entry is chosen as its code, followed by its holder if it has one. */
+/** A side of an entry is chosen as its code, such as 5020 or 5020.3, followed by its holder if it has one. */
 const sideOf = (choice, member) => {
-  const [code, holder] = String(choice).split(' ');
-  return { class: Number(code), sub: 0, holder: holder ?? (Number(code) === CURRENT ? member : null) };
+  const [account, holder] = String(choice).split(' ');
+  const [code, sub = 0] = account.split('.').map(Number);
+  return { class: code, sub, holder: holder ?? (code === CURRENT ? member : null) };
 };
+
+const generalOptions = ({ lists, chart }) =>
+  [...lists.accounts, ...chart.named].map((one) => [one.sub ? `${one.code}.${one.sub}` : String(one.code), plainAccount(one)]);
 
 const bankOptions = (banks) =>
   banks.map(({ custodian }) => [
@@ -119,8 +125,12 @@ const bankOptions = (banks) =>
 
 const tillOption = ({ teller }) => [`${TILL} ${teller}`, t('accounting.tillOf', { who: personText(teller) })];
 
-const yearField = ({ lists: { openYear } }) =>
-  openYear !== null && selectField('year', t('accounting.year'), yearOptions(openYear));
+/** The date of the voucher, or its year where the co-op's rules do not know dates yet. */
+function dateField({ lists: { takesDates, openYear } }) {
+  if (!takesDates) return openYear !== null && selectField('year', t('accounting.year'), yearOptions(openYear));
+  draft.day ??= isoDay(today());
+  return dayField('day', t('accounting.date'));
+}
 
 const yearOptions = (year) => [
   [0, String(year + 1)],
@@ -139,22 +149,23 @@ function readPayee() {
 }
 
 /** The sentence is made of the bytes that are signed. The call that files the voucher goes with it. */
-function describeCall(lists, call, { isDone = false }) {
+function describeCall({ lists, chart }, call, { isDone = false }) {
   const { name, values } = call;
   const tense = isDone ? 'done' : 'effect';
-  const account = ([code, , holder]) =>
+  const account = ([code, sub, holder]) =>
     plainAccount({
       code,
       holder,
-      name: lists.accounts.find((one) => one.code === code)?.name ?? t(`accounting.class.${code}`),
+      name: [...lists.accounts, ...chart.named].find((one) => one.code === code && one.sub === sub)?.name ?? t(`accounting.class.${code}`),
     });
   if (name === 'treasury.request') {
     const line = lists.lines.find((one) => one.line === values.line).name;
     return t(`accounting.${tense}.payment`, { sum: price(values.amount), line, who: personText(values.payee) });
   }
-  if (name !== 'treasury.book') return t(`accounting.${tense}.voucher`);
+  if (!['treasury.book', 'treasury.book_dated'].includes(name)) return t(`accounting.${tense}.voucher`);
   const sides = { debit: account(values.debit), credit: account(values.credit) };
   const said = t(`accounting.${tense}.entry`, { sum: price(values.amount), ...sides });
+  if (values.day) return `${said}${t('accounting.dated', { day: dateOfDay(values.day) })}`;
   return values.year ? `${said}${t('accounting.countsIn', { year: values.year })}` : said;
 }
 
@@ -166,13 +177,20 @@ async function request(data, name, values, description) {
   const filing = [name, { ...values, document: voucher.document }];
   const needs = await loadNeeds(filing);
   await act([filing, ...voucher.calls], {
-    say: (call, options) => describeCall(data.lists, call, options),
+    say: (call, options) => describeCall(data, call, options),
     more: () => [
       facts(description && [t('accounting.description'), description], file && [t('accounting.file'), file]),
       needs && [describeNeeds(needs), h('p.soft', t('accounting.needsApproval'))],
     ],
     done: clearDraft,
   });
+}
+
+function requestEntry(data, debit, credit, values) {
+  const entry = { asset: me.asset, debit, credit, amount: values.amount };
+  return data.lists.takesDates
+    ? request(data, 'treasury.book_dated', { ...entry, day: dayOfIso(values.day) }, voucherText(values))
+    : request(data, 'treasury.book', { ...entry, year: chosenYear(data) }, voucherText(values));
 }
 
 function expenseForm(data) {
@@ -185,31 +203,27 @@ function expenseForm(data) {
   ];
   const source = selected('source', sources);
   const line = source.startsWith('line') && Number(source.split(' ')[1]);
-  function submit({ amount: sum, description }) {
-    const entry = {
-      asset: me.asset,
-      debit: sideOf(EXPENSES),
-      credit: sideOf(source),
-      amount: sum,
-      year: chosenYear(data),
-    };
-    if (!line) return request(data, 'treasury.book', entry, description);
+  const accounts = generalOptions(data).filter(([choice]) => sideOf(choice).class === EXPENSES);
+  function submit(values) {
+    if (!line) return requestEntry(data, sideOf(selected('account', accounts)), sideOf(source), values);
     const payee = readPayee();
-    return payee && request(data, 'treasury.request', { line, payee, amount: sum }, description);
+    return payee && request(data, 'treasury.request', { line, payee, amount: values.amount }, values.description);
   }
   const [description, ...file] = voucherFields(t('accounting.invoice'));
   const items = [
     description,
     amountField(),
     selectField('source', t('accounting.paidFrom'), sources),
-    line ? payeePicker(t('accounting.payee')) : yearField(data),
+    ...(line
+      ? [payeePicker(t('accounting.payee'))]
+      : [selectField('account', t('accounting.expenseAccount'), accounts), dateField(data), ...payeeFields()]),
     ...file,
   ];
   return panel(t('accounting.newExpense'), null, form(items, t('accounting.requestPayment'), submit));
 }
 
-function sideOptions({ lists, banks }, isDebit) {
-  const general = lists.accounts.map((one) => [String(one.code), plainAccount(one)]);
+function sideOptions({ lists, banks, chart }, isDebit) {
+  const general = generalOptions({ lists, chart });
   const held = (code, holder) => [
     `${code} ${holder}`,
     plainAccount({ code, holder, name: t(`accounting.class.${code}`) }),
@@ -228,11 +242,10 @@ function journalForm(data) {
   draft.debit ??= EXPENSES;
   draft.credit ??= PAYABLES;
   const isToMember = selected('credit', credits) === String(CURRENT);
-  function submit({ amount: sum, description }) {
+  function submit(values) {
     const payee = isToMember && readPayee();
     const [debit, credit] = [sideOf(selected('debit', debits)), sideOf(selected('credit', credits), payee)];
-    const entry = { asset: me.asset, debit, credit, amount: sum, year: chosenYear(data) };
-    return (payee || !isToMember) && request(data, 'treasury.book', entry, description);
+    return (payee || !isToMember) && requestEntry(data, debit, credit, values);
   }
   const [description, ...file] = voucherFields(t('accounting.voucher'));
   const items = [
@@ -241,7 +254,8 @@ function journalForm(data) {
     selectField('debit', t('accounting.debit'), debits),
     selectField('credit', t('accounting.credit'), credits),
     isToMember && payeePicker(t('accounting.member')),
-    yearField(data),
+    dateField(data),
+    ...(isToMember ? [] : payeeFields()),
     ...file,
   ];
   return panel(t('accounting.newEntry'), null, form(items, t('accounting.requestEntry'), submit));

@@ -199,6 +199,7 @@ export function previewPanel(maySubmit) {
         amount(outcome[key]),
       ]),
     ),
+    outcome.notes.map((note) => banner('warn', note)),
     outcome.breaches.map(breach),
     h('h3', h('b', t('accounting.examples'))),
     sumsList('examples', outcome.examples),

@@ -9,6 +9,7 @@ import { mayOpen } from '../screens.js';
 import { holds } from '../user.js';
 import { bankTab, loadBank } from './bank.js';
 import { batchTab, loadBatch } from './batch.js';
+import { chartTab, loadChart } from './chart.js';
 import { closingTab, loadYear } from './closing.js';
 import { expensesTab, fillEntry, journalTab, loadEntries } from './entries.js';
 import { ledgerTab, loadLedger } from './ledger.js';
@@ -23,6 +24,7 @@ const TABS = {
   journal: { load: loadEntries, view: journalTab, isOpen: readsToday },
   batch: { load: loadBatch, view: batchTab, isOpen: (access) => access.preparesAll || holds('treasurer') },
   ledger: { load: loadLedger, view: ledgerTab, isOpen: readsBooks },
+  accounts: { load: loadChart, view: chartTab, isOpen: readsToday },
   bank: { load: loadBank, view: bankTab, isOpen: (access) => readsToday(access) || holds('custodian') },
   closing: { load: () => loadYear('treasury.close_year'), view: closingTab, isOpen: readsToday },
   review: {

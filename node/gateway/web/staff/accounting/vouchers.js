@@ -11,6 +11,8 @@ import { fileField } from '../reports/fields.js';
 import { user } from '../user.js';
 
 const DESCRIPTION_CHARS_MAX = 100;
+const PAYEE_CHARS_MAX = 80;
+const INVOICE_CHARS_MAX = 40;
 const DIGESTS_AT_ONCE = 50;
 const NO_VOUCHER = `0x${'0'.repeat(64)}`;
 
@@ -29,6 +31,20 @@ export const voucherFields = (fileLabel) => [
   fileField('voucher', fileLabel, 'application/pdf,image/jpeg,image/png'),
   h('p.soft.small', t(user.hasDirectory ? 'accounting.fileNote' : 'accounting.fileNote.noDirectory')),
 ];
+
+const shortText = (name, label, maxlength) => ({ ...textField(name, label, 4 * maxlength), maxlength });
+
+/** The fields for who is paid and for the number of their invoice, which are kept with the description. */
+export const payeeFields = () =>
+  user.hasDirectory
+    ? [
+        shortText('paidTo', t('accounting.payee'), PAYEE_CHARS_MAX),
+        shortText('invoice', t('accounting.invoiceNumber'), INVOICE_CHARS_MAX),
+      ]
+    : [];
+
+/** The text of a voucher, from the values of its form. @param {any} values */
+export const voucherText = ({ description, paidTo, invoice }) => [description, paidTo, invoice].filter(Boolean).join(' · ');
 
 /**
  * Keep what `voucherFields` has read. Returns the digest for the entry, and the calls that put it on file.

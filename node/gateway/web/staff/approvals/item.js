@@ -68,16 +68,17 @@ function papers({ item, documents }) {
   ];
 }
 
-function journalEntry({ told, accountNames }) {
-  const { debit, credit, year } = told.calls[0].values;
-  const account = ([number, sub, holder]) =>
-    [`${number}${sub ? `.${sub}` : ''} ${accountNames[number]}`, holder && personText(holder)]
+function journalEntry({ told, sideNames }) {
+  const { debit, credit, year, day } = told.calls[0].values;
+  const account = ([number, sub, holder], name) =>
+    [`${number}${sub ? `.${sub}` : ''} ${name}`, holder && personText(holder)]
       .filter(Boolean)
       .join(' · ');
   return facts(
-    [t('approvals.debit'), account(debit)],
-    [t('approvals.credit'), account(credit)],
+    [t('approvals.debit'), account(debit, sideNames[0])],
+    [t('approvals.credit'), account(credit, sideNames[1])],
     year > 0 && [t('approvals.year'), year],
+    day > 0 && [t('approvals.voucherDate'), dateOfDay(day)],
   );
 }
 

@@ -88,8 +88,8 @@ export function titleOf(item) {
     return (
       item.purpose ??
       t('approvals.title.journal', {
-        debit: item.accountNames[values.debit[0]],
-        credit: item.accountNames[values.credit[0]],
+        debit: item.sideNames[0],
+        credit: item.sideNames[1],
       })
     );
   return calls.length > 1 ? item.told.title : say().replace(/[.\u3002]$/, '');

@@ -2,7 +2,7 @@
 import { choice, draft, form, signButton, write } from '../../controls.js';
 import { h, reload } from '../../dom.js';
 import { t } from '../../i18n.js';
-import { inCurrency } from '../../me.js';
+import { inCurrency, me } from '../../me.js';
 import { ask, call } from '../../rpc.js';
 import { memberPicker, personText, pickedMember } from '../people.js';
 import { capitalised, selectField, selected } from '../reports/fields.js';
@@ -26,9 +26,12 @@ async function listBudgetLines() {
 /** Load the targets that an item or a line can have. @param {any} found */
 export async function loadChoices(found) {
   const member = pickedMember('member');
-  const { own } = await ask({ 'own?': member && ['bank_getReferences', { address: member.address }] });
+  const { own, chart } = await ask({
+    'own?': member && ['bank_getReferences', { address: member.address }],
+    'chart?': found && ['staff_getChartOfAccounts', { asset: me.asset }],
+  });
   const lines = found && BigInt(found.amount) < 0n ? await listBudgetLines() : [];
-  return { found, references: own?.references ?? [], lines };
+  return { found, references: own?.references ?? [], lines, named: chart?.named ?? [] };
 }
 
 /** @param {any[]} suggestions @param {(to: string) => any} take */
@@ -43,7 +46,7 @@ export function suggestionList(suggestions, take) {
 }
 
 /** The fields that choose a target in the chosen way, and how to read the target from them. */
-function targetFields(way, { found, references, lines }) {
+function targetFields(way, { found, references, lines, named }) {
   if (way === 'reference') {
     const field = { name: 'to', label: t('bank.reference'), read: (typed) => typed || null, wrong: t('needed') };
     return { fields: [field], read: ({ to }) => to };
@@ -54,6 +57,7 @@ function targetFields(way, { found, references, lines }) {
       ? references.map((one) => [one.reference, t(`bank.purpose.${one.kind}`, one)])
       : [
           ...classes.map((code) => [String(code), `${code} ${t(`bank.class.${code}`)}`]),
+          ...named.map(({ code, sub, name }) => [`${code}.${sub}`, `${code}.${sub} ${capitalised(name)}`]),
           ...lines.map(({ name }) => [`line:${name}`, t('bank.budgetLine', { name })]),
         ];
   const wrong = draft.member === MISSING && t('bank.chooseMember');

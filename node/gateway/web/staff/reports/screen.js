@@ -17,6 +17,7 @@ const REPORTS = {
   'balance-sheet': { group: 'statements', scope: ['books'], of: 'day' },
   results: { group: 'statements', scope: ['books'], of: 'period' },
   'trial-balance': { group: 'statements', scope: ['books'], of: 'period' },
+  'posted-later': { group: 'statements', scope: ['books'], of: 'day' },
   annual: { group: 'statements', scope: [], of: 'year' },
   journal: { group: 'entries', scope: ALL, of: 'period' },
   ledger: { group: 'entries', scope: ALL, of: 'period' },
@@ -61,6 +62,7 @@ export async function load([wanted, ...rest]) {
         report: name,
         ...(of === 'period' && { fromDay: period.first }),
         ...(of !== 'today' && { toDay: period.last }),
+        ...(['balance-sheet', 'results'].includes(name) && { headings: true }),
         ...(name === 'statement' && { member }),
       };
   return { ...data, asked, outcome: name === 'statement' && !member ? null : await loadTable(asked) };

@@ -15,7 +15,7 @@ const FIXED = ['ledger', 'entries', 'statement', 'results', 'balance-sheet', 'do
 
 /**
  * @typedef {{report: string, fromDay?: string, toDay?: string, member?: number, accountClass?: number,
- *   closedYear?: number}} Asked the params of `staff_getReport`
+ *   closedYear?: number, headings?: boolean}} Asked the params of `staff_getReport`
  */
 
 const idOf = (asked) => Object.values(asked).join('-');
@@ -55,11 +55,16 @@ const namesIn = (columns, row) =>
     columns[at].kind === 'person' && typeof cell === 'number' ? cell : cell?.member || cell?.holder,
   );
 
+const STYLES = { heading: 'b.statement-heading', part: 'span.soft.statement-part', total: 'b.statement-total' };
+/** In a financial statement, the style of a row follows its cells. */
+const styledRows = ({ rows, styles }) => (styles.length ? rows.map((row, at) => [...row, styles[at]]) : rows);
+
+const describeRemarks = ({ remarks }) =>
+  remarks.map(({ text, amount: sum }) => (sum === null ? text : `${text} ${amount(sum)}`));
+
 function makeList(asked, { ticket, table }, route) {
-  const { columns, rows, foot, total } = table;
-  // In a financial statement, a row without an account is a sum, or a budget line, which has no last year.
-  const lastYear = columns.findIndex(({ key }) => key === 'last_year');
-  const styleOf = (row) => (lastYear < 0 || row[0] !== null ? 'span' : row[lastYear] === null ? 'span.soft' : 'b');
+  const { columns, foot, total } = table;
+  const styleOf = (row) => STYLES[row[columns.length]] ?? 'span';
   const column = ({ key, heading, kind }, at) => ({
     key,
     label: hasText(`reports.column.${key}`) ? t(`reports.column.${key}`) : capitalised(heading),
@@ -70,7 +75,7 @@ function makeList(asked, { ticket, table }, route) {
     const query = { ...listQuery(idOf(asked)), skip: 0, limit: PRINTED_ROWS_MAX };
     const whole = await awaitReport('staff_getReport', { ...asked, asset: me.asset, ticket, ...query }, hasTable);
     await loadPeople(whole.table.rows.flatMap((row) => namesIn(columns, row)));
-    return whole.table.rows;
+    return styledRows(whole.table);
   }
   return {
     id: idOf(asked),
@@ -78,9 +83,9 @@ function makeList(asked, { ticket, table }, route) {
       asked.report === 'entries'
         ? table.title.replace(/ .*/, (name) => ` ${capitalised(name.trim())}`)
         : t(`reports.name.${asked.report}`),
-    note: describePeriod(table),
+    note: [describePeriod(table), ...describeRemarks(table)].join(' · '),
     columns: columns.map(column),
-    rows,
+    rows: styledRows(table),
     total,
     loadAll,
     route,

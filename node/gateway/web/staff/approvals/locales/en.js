@@ -130,6 +130,7 @@ export const TEXTS = {
   'approvals.voucherPaid': 'The same voucher was already paid on {day}.',
   'approvals.waitsUntil': 'Runs {day}',
   'approvals.wouldFail': 'This would fail.',
+  'approvals.voucherDate': 'Voucher date',
   'approvals.year': 'Counts in the year',
   'approvals.you': ' (you)',
   'approvals.youSigned': 'You have signed. It is waiting for others.',

@@ -128,6 +128,7 @@ export const TEXTS = {
   'approvals.voucherPaid': '同一张凭证已在{day}付过款。',
   'approvals.waitsUntil': '{day}生效',
   'approvals.wouldFail': '这个事项办不成。',
+  'approvals.voucherDate': '凭证日期',
   'approvals.year': '计入年度',
   'approvals.you': '（您）',
   'approvals.youSigned': '您已签名，正在等待他人。',

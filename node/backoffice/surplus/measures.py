@@ -18,6 +18,7 @@ from protocol import codec
 from protocol.contracts.ledger.accounts import AccountName, Side, account_key
 from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.lending import records as lending
+from protocol.contracts.lending.product_records import get_stored, guarantors_key
 from protocol.contracts.members.records import HEIGHT_LAST, MEMBERS, get_member
 from protocol.contracts.savings import records as savings
 from protocol.contracts.shares import records as shares
@@ -231,12 +232,17 @@ class Measures:
         return [change for change in changes if change[0] <= self._year.last_day]
 
     def _sum_loan_interest(self, measure: Measure) -> Points:
-        """Sum the interest that was paid on each member's loans; what was waived or written off was not."""
+        """Sum the interest that was paid on each member's loans; what was waived or written off was not.
+
+        With value dates, what guarantors have paid is not the borrower's patronage either.
+        """
         points: Points = defaultdict(int)
         for account, rows in self._walk(measure):
+            product = get_stored(self._view, AccountName.from_key(account).sub).terms
+            of_guarantors = guarantors_key(product) if self._year.is_dated else None
             for row in rows:
                 is_paid = row.code == PostingCode.LOAN_MOVED and row.contra_class in LIABILITIES
-                if is_paid and self._is_of_year(account, row):
+                if is_paid and row.contra != of_guarantors and self._is_of_year(account, row):
                     loan = lending.get_loan(self._view, int.from_bytes(row.ref, "big"))
                     points[loan.member] += row.credited
         return points

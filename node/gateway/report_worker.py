@@ -18,6 +18,7 @@ from node.common.log import get_logger
 from node.common.rpc_errors import RpcFailure
 from node.store.store import Store
 from protocol.contracts.assets.records import ASSETS
+from protocol.contracts.treasury.years import LATE
 
 SCRAPE_WAIT_SECONDS: Final = 2
 """For which /metrics waits; then it has the indicators of the look before."""
@@ -48,7 +49,7 @@ class ReportWorker:
         self._report_thread = ThreadPoolExecutor(1, "reports")
         self._reports: dict[Hashable, Future[Any]] = {}
         self._watchers: dict[int, Watcher] = {}
-        self._year_ends: dict[tuple[int, int], tuple[Stated, Stated]] = {}
+        self._year_ends: dict[tuple[int, int], tuple[object, tuple[Stated, Stated]]] = {}
         self._reading: dict[tuple[int, int], Future[tuple[Figures, int]]] = {}
         self._newest: IndicatorSnapshot | None = None
         self._scraping: Future[IndicatorSnapshot] | None = None
@@ -130,12 +131,12 @@ class ReportWorker:
             raise CancelledError
 
     def _read_year(self, books: Books, asset: int, year: int) -> tuple[Figures, int]:
-        if (asset, year) not in self._year_ends:
+        late = list(LATE.scan(books.view, asset, year))  # Only a late entry changes a year that has ended.
+        kept = self._year_ends.get((asset, year))
+        if kept is None or kept[0] != late:
             today = self._find_watcher(asset).loans.catch_up(books)
-            self._year_ends[asset, year] = state_year_ends(books, asset, year, today)
-        basis = make_basis(
-            books, asset, year, self._year_ends[asset, year], self._load_budget(books, asset, year)
-        )
+            kept = self._year_ends[asset, year] = late, state_year_ends(books, asset, year, today)
+        basis = make_basis(books, asset, year, kept[1], self._load_budget(books, asset, year))
         return read_figures(books.state.get, basis, books.genesis, books.time), books.state.height
 
     def _load_budget(self, books: Books, asset: int, year: int) -> BudgetFile | None:

@@ -1,19 +1,22 @@
-"""What is missing before a year is closed, as far as the books can tell."""
+"""What is missing before a year is closed, as far as the books can tell. A month's end shares the checks."""
 
 from collections.abc import Iterator
-from functools import partial
 from itertools import takewhile
 from typing import Final, NamedTuple
 
+from node.backoffice.accounting.control_accounts import compare_on
+from node.backoffice.accounting.source import Options
 from node.backoffice.bank.status import AccountStatus, list_statuses
-from node.backoffice.risk.day_balances import Books
+from node.backoffice.risk.day_balances import Books, NoJournal
 from node.common.i18n.message import Message, _
 from node.common.journal.model import format_amount
 from node.common.journal.postings import Posting, format_day
+from node.store.store import Store
 from protocol.addresses import choose_hrp, format_address
 from protocol.contracts.assets.custody import compute_books
 from protocol.contracts.assets.records import CUSTODIANS, Custodian, get_asset
 from protocol.contracts.audit.records import FINDINGS, UNSETTLED
+from protocol.contracts.bank.reconciled_days import list_reconciled_days
 from protocol.contracts.bank_links import ITEMS, OPEN_ITEMS, find_link
 from protocol.contracts.ledger.accounts import account_key
 from protocol.contracts.ledger.chart import Chart, PostingCode
@@ -22,11 +25,13 @@ from protocol.contracts.opening import BOOKS, BookState
 from protocol.contracts.treasury.bookings import BOOKINGS, OPEN_BOOKINGS
 from protocol.contracts.treasury.general import GeneralClass
 from protocol.contracts.treasury.records import OPEN_PAYMENTS, PAYMENTS, get_fund, get_line
+from protocol.contracts.treasury.rules import TreasuryRules
 from protocol.contracts.treasury.years import LATE, Late, find_year_end, get_calendar
 from protocol.types import Address
 from protocol.vm.view import View
 
 _NUMBERS_SHOWN: Final = 10
+_UNASSIGNED: Final = (Chart.UNEXPLAINED_DEBITS, Chart.UNIDENTIFIED_RECEIPTS)
 
 
 class Missing(NamedTuple):
@@ -41,22 +46,60 @@ class Missing(NamedTuple):
     command: str
 
 
+_COMPARE_COMMAND: Final = "coopd export csv --report control-accounts --out FILE"
+NOT_COMPARED: Final = Missing(
+    "lists_unchecked", _("This node has not compared the lists with the trial balance"), _COMPARE_COMMAND
+)
+
+
 def list_missing(books: Books, asset: int, year: int) -> list[Missing]:
-    """List what should be done before a year is closed; only old books on their way stop the closing."""
+    """List what should be done before a year is closed, apart from the slow `check_lists`."""
+    last_day = get_calendar(books.view).compute_last_day(year)
     return [
-        *_check_statements(books, asset, year),
-        *_check_linked(books.view, asset, year),
+        *check_bank(books, asset, last_day, last_day),
         *_check_waiting(books.view, asset, year),
-        *_check_classes(books.view, asset, year),
+        *_check_classes(books, asset, year),
         *_check_old_books(books.view, asset, year),
     ]
 
 
-def _check_statements(books: Books, asset: int, year: int) -> Iterator[Missing]:
-    last_day = books.find_midnight(get_calendar(books.view).compute_last_day(year))
+def check_lists(store: Store, day: int, options: Options) -> list[Missing]:
+    """Compare every list with the trial balance of a day. It reads all accounts and loans."""
+    try:
+        differing = [one.account_class for one in compare_on(store, day, options) if one.difference]
+    except NoJournal:
+        return [NOT_COMPARED]
+    what = _(
+        "General ledger accounts that differ from their list or from the bank: {numbers}",
+        numbers=_join(differing),
+    )
+    return [Missing("lists", what, f"{_COMPARE_COMMAND} --to-day {format_day(day)}")] if differing else []
+
+
+def check_bank(books: Books, asset: int, statement_day: int, last_day: int) -> list[Missing]:
+    """Check that statements reach a day and agree with the books, and that their entries are assigned."""
+    return [
+        *_check_statements(books, asset, statement_day),
+        *_check_linked(books.view, asset, statement_day, last_day),
+    ]
+
+
+def count_unassigned(view: View, asset: int, last_day: int) -> int:
+    """Count the entries of bank statements up to a day that wait in account 1620 or 2180."""
+    items = (found for one in _UNASSIGNED for found in ITEMS.scan_index(view, OPEN_ITEMS, asset, one))
+    return sum(found[2] <= last_day for found in items)
+
+
+def sum_suspense(books: Books, asset: int, day: int) -> int:
+    """Add up the suspense accounts at the end of a day. Debits and credits do not offset each other."""
+    balances = books.list_balances(asset, day)
+    return sum(abs(balances.get(one, 0)) for one in (*_UNASSIGNED, Chart.SUSPENSE))
+
+
+def _check_statements(books: Books, asset: int, statement_day: int) -> Iterator[Missing]:
     unlinked = list_unlinked(books.view, asset)
     rows = [row for _, row in unlinked]
-    if old := [row for row in rows if row.as_of < last_day]:
+    if old := [row for row in rows if row.as_of < books.find_midnight(statement_day)]:
         what = _(
             "Bank accounts without an attested statement dated on or after the last day of the year: {n}",
             n=len(old),
@@ -74,25 +117,26 @@ def list_unlinked(view: View, asset: int) -> list[tuple[Address, Custodian]]:
 
 def list_unreconciled(view: View, asset: int, day: int) -> list[AccountStatus]:
     """List the linked accounts that are not reconciled up to a day, or differ from the bank."""
+    # The closing refuses a day whose statement was incomplete, or that no officers have confirmed.
+    confirmed = dict(list_reconciled_days(view, asset)) if TreasuryRules.after(view).closing_waits else {}
     return [
         one
         for one in list_statuses(view, asset)
-        if one.lacks_statement(day) or (one.reconciliation is not None and one.reconciliation.difference)
+        if one.lacks_statement(day)
+        or confirmed.get(one.account, day) < day
+        or (one.reconciliation is not None and one.reconciliation.difference)
     ]
 
 
-def _check_linked(view: View, asset: int, year: int) -> Iterator[Missing]:
-    last_day = get_calendar(view).compute_last_day(year)
-    if late := list_unreconciled(view, asset, last_day):
+def _check_linked(view: View, asset: int, statement_day: int, last_day: int) -> Iterator[Missing]:
+    if late := list_unreconciled(view, asset, statement_day):
         what = _(
             "Linked bank accounts that are not reconciled up to the last day of the year, or that differ "
             "from the bank: {names}",
             names=", ".join(one.terms.name for one in late),
         )
         yield Missing("unreconciled", what, "coop bank status")
-    classes = (Chart.UNEXPLAINED_DEBITS, Chart.UNIDENTIFIED_RECEIPTS)
-    days = [found[2] for one in classes for found in ITEMS.scan_index(view, OPEN_ITEMS, asset, one)]
-    if count := sum(day <= last_day for day in days):
+    if count := count_unassigned(view, asset, last_day):
         what = _(
             "Entries of bank statements up to the end of the year that are not assigned yet: {n}", n=count
         )
@@ -202,13 +246,15 @@ def _check_waiting(view: View, asset: int, year: int) -> Iterator[Missing]:
         yield Missing("findings", what, "coop audit findings")
 
 
-def _check_classes(view: View, asset: int, year: int) -> Iterator[Missing]:
-    find = partial(_format_year_end, view, asset, year=year)
-    if (amount := find(GeneralClass.EQUIPMENT)) and not _is_written_down(view, asset, year):
+def _check_classes(books: Books, asset: int, year: int) -> Iterator[Missing]:
+    view = books.view
+    amount = _format_year_end(view, asset, GeneralClass.EQUIPMENT, year)
+    if amount and not _is_written_down(view, asset, year):
         what = _("Equipment of {amount} was not depreciated during the year", amount=amount)
         yield Missing("depreciation", what, f"coop treasury journal 5020 1510 AMOUNT --year {year}")
-    if amount := find(GeneralClass.SUSPENSE):
-        what = _("{amount} is still in suspense (general ledger account 2190)", amount=amount)
+    if suspense := sum_suspense(books, asset, get_calendar(view).compute_last_day(year)):
+        amount = format_amount(suspense, get_asset(view, asset).decimals)
+        what = _("{amount} is still in suspense (general ledger accounts 1620, 2180 and 2190)", amount=amount)
         yield Missing("suspense", what, "coopd export csv --report ledger --out FILE")
 
 

@@ -5,7 +5,14 @@ from collections.abc import Iterable, Sequence
 from typing import Final, NamedTuple
 
 from node.backoffice.accounting.dormant import find_last_activity
-from node.backoffice.accounting.member_lists import BALANCES, NOBODY, sum_balances, tabulate_members
+from node.backoffice.accounting.member_lists import (
+    BALANCE_CLASSES,
+    BALANCES,
+    NOBODY,
+    OTHER_BALANCES,
+    sum_balances,
+    tabulate_members,
+)
 from node.backoffice.accounting.source import Source, date_of, refuse
 from node.client.exports.report_table import Cell, Table, make_columns
 from node.common.i18n.message import _
@@ -25,7 +32,11 @@ _INACTIVITY: Final = make_columns(
 _AMOUNTS: Final = (
     *BALANCES,
     *make_columns(unclaimed_surplus=_("unclaimed surplus", "column of a member list")),
+    *OTHER_BALANCES,
 )
+_SURPLUS_AT: Final = len(BALANCE_CLASSES)
+_PLACES: Final = (*range(len(BALANCES)), _SURPLUS_AT, *range(len(BALANCES), _SURPLUS_AT))
+"""Where the amounts of a member have each column."""
 
 
 class _Inactive(NamedTuple):
@@ -34,7 +45,7 @@ class _Inactive(NamedTuple):
     Args:
         years: full ones since the day of the last activity.
         dormant_day: None if the member is not dormant.
-        amounts: by their places in `_AMOUNTS`.
+        amounts: by their `_PLACES`.
     """
 
     member: int
@@ -75,7 +86,7 @@ def _list_inactive(source: Source) -> list[_Inactive]:
     for key, claim in CLAIMS.scan(books.view):
         account, asset, __ = CLAIMS.parts(key)
         if asset == source.asset:
-            held.setdefault(source.member_of.get(account, NOBODY), Counter())[len(BALANCES)] += claim.amount
+            held.setdefault(source.member_of.get(account, NOBODY), Counter())[_SURPLUS_AT] += claim.amount
     held.pop(NOBODY, None)
     for number, amounts in held.items():
         member = source.members[number]
@@ -125,4 +136,4 @@ def _sum_figures(source: Source, members: Iterable[_Inactive]) -> list[Cell]:
     sums = Counter[int]()
     for one in members:
         sums.update(one.amounts)
-    return [source.figure(sums[place]) for place in range(len(_AMOUNTS))]
+    return [source.figure(sums[place]) for place in _PLACES]

@@ -7,12 +7,15 @@ from typing import Final, NamedTuple, TypeAlias
 
 from node.backoffice.accounting import (
     class_sums,
+    control_accounts,
     dormant_list,
     guarantor_claims,
     journals,
+    loan_lists,
     member_lists,
     posted_later,
     saft,
+    tax_list,
     year_results,
 )
 from node.backoffice.accounting.business_years import load_trial_balance
@@ -101,8 +104,10 @@ TABLES: Final[dict[str, Callable[[Source], Table]]] = {
     "balances": member_lists.tabulate_balances,
     "dormant": dormant_list.tabulate_dormant,
     "guarantor-claims": guarantor_claims.tabulate_guarantor_claims,
-    "late-loans": member_lists.tabulate_late_loans,
-    "tax": member_lists.tabulate_tax,
+    "loans": loan_lists.tabulate_loan_book,
+    "late-loans": loan_lists.tabulate_late_loans,
+    "tax": tax_list.tabulate_tax,
+    "control-accounts": control_accounts.tabulate_control_accounts,
     "plan": member_lists.tabulate_plan,
     "statement": _tabulate_statement,
 }

@@ -1,29 +1,26 @@
-"""Lists with a row for each member: balances, late loans, tax kept back, and the list of a plan.
+"""Lists with a row for each member: balances and the list of a plan, and the form that all such lists have.
 
 Without names a member has the number of the year, and rows are in the order of those numbers.
 """
 
 from collections import Counter, defaultdict
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from functools import cache, partial
-from itertools import pairwise
 from typing import Final, TypeAlias
 
-from node.backoffice.accounting.source import Source, date_of, refuse
+from node.backoffice.accounting.source import Source, refuse
 from node.backoffice.disclosure import compute_year_numbers, load_year_secret
-from node.backoffice.risk.portfolio import CurrentLoans, PastLoans, Portfolio, list_products
+from node.backoffice.loans.loan_book import LoanBook, read_loan_book
 from node.backoffice.surplus.allocation import compute_list
 from node.backoffice.surplus.balances import Year
 from node.client.exports.report_table import Cell, Column, Table, make_columns
 from node.common.i18n.message import _
-from node.common.journal.postings import owner_of
-from protocol.contracts.ledger.accounts import ACCOUNT, AccountName, account_key
-from protocol.contracts.ledger.chart import Chart, PostingCode
+from protocol.contracts.ledger.accounts import AccountName
+from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.savings import records as savings
 from protocol.contracts.shares import records as shares
 from protocol.contracts.surplus import records as surplus
 from protocol.contracts.surplus.notes import find_changed
-from protocol.contracts.treasury.general import GeneralClass, general_key
 from protocol.money import date_from_days
 from protocol.types import Address
 
@@ -42,98 +39,50 @@ BALANCES: Final = make_columns(
     instalments=_("instalments", "column of a member list"),
     loans=_("loans", "column of a member list"),
 )
-_HELD: Final = (
-    (savings.ADDRESS_OF, Chart.SAVINGS),
-    (savings.ADDRESS_OF, Chart.TERM_DEPOSITS),
-    (shares.ADDRESS_OF, Chart.SHARE_CAPITAL),
-    (shares.ADDRESS_OF, Chart.ESCROW),
+OTHER_BALANCES: Final = make_columns(
+    loan_advances=_("paid in advance on loans", "column of a member list"),
+    reversed_payments=_("owed for reversed payments", "column of a member list"),
 )
-"""Owner and class of the columns after the free balance."""
+BALANCE_CLASSES: Final[tuple[int, ...]] = (
+    Chart.FREE_BALANCE,
+    Chart.SAVINGS,
+    Chart.TERM_DEPOSITS,
+    Chart.SHARE_CAPITAL,
+    Chart.ESCROW,
+    Chart.LOANS,
+    Chart.ESCROW,
+    Chart.OWED_BY_MEMBERS,
+)
+"""The general ledger account of each column of the members' balances."""
+_LOANS_AT: Final = BALANCE_CLASSES.index(Chart.LOANS)
 
-_Row: TypeAlias = tuple[int, Sequence[Cell]]
+MemberRow: TypeAlias = tuple[int, Sequence[Cell]]
 """A member, and the cells after the name."""
 
 
 def tabulate_balances(source: Source) -> Table:
     """Return what each member has and owes at the end of the last day; the sums are those of the classes."""
-    return _tabulate_sums(source, source.place.tr("Balances of members"), BALANCES, sum_balances(source))
+    columns = (*BALANCES, *OTHER_BALANCES)
+    return tabulate_sums(source, source.place.tr("Balances of members"), columns, sum_balances(source))
 
 
-def sum_balances(source: Source) -> dict[int, Counter[int]]:
-    """Return each member's amounts at the end of the last day, by their places in `BALANCES`."""
-    day, saver_of = source.last_day, _make_saver_finder(source)
+def sum_balances(source: Source, loans: LoanBook | None = None) -> dict[int, Counter[int]]:
+    """Return each member's amounts at the end of the last day, by their places in `BALANCE_CLASSES`."""
+    day, saver_of = source.last_day, make_saver_finder(source)
     held: dict[int, Counter[int]] = defaultdict(Counter)
-    for key, __ in source.books.state.scan(ACCOUNT.prefix):
-        name = AccountName.from_key(key[len(ACCOUNT.prefix) :])
-        is_free = name.class_ == Chart.FREE_BALANCE
-        if name.asset != source.asset or not (is_free or (name.owner, name.class_) in _HELD):
-            continue
-        if balance := source.find_balance(name.key, day):
-            if is_free:
-                held[source.member_of.get(name.owner, NOBODY)][0] += balance
+    for name in source.walk_accounts(*BALANCE_CLASSES):
+        is_own = name.class_ in (Chart.FREE_BALANCE, Chart.OWED_BY_MEMBERS)
+        is_listed = is_own or name.owner in (savings.ADDRESS_OF, shares.ADDRESS_OF)
+        if is_listed and (balance := source.find_balance(name.key, day)):
+            if is_own:
+                member = source.member_of.get(name.owner, NOBODY)
             else:
                 member = saver_of(name.key) if name.owner == savings.ADDRESS_OF else name.sub
-                held[member][1 + _HELD.index((name.owner, name.class_))] += balance
-    for member, owed in (+_load_portfolio(source).owed).items():
-        held[member][1 + len(_HELD)] += owed
+            held[member][BALANCE_CLASSES.index(name.class_)] += balance
+    for row in (loans or read_loan_book(source.books, source.asset, day)).rows:
+        if row.amounts.principal or row.amounts.advance:
+            held[row.member].update({_LOANS_AT: row.amounts.principal, _LOANS_AT + 1: row.amounts.advance})
     return held
-
-
-def tabulate_late_loans(source: Source) -> Table:
-    """Return the loans that were late at the end of the last day; their numbers come with the names."""
-    day, products = source.last_day, list_products(source.books.view, source.asset)
-    rows: list[_Row] = []
-    for loan, debt in sorted(_load_portfolio(source).debts.items()):
-        if debt.unpaid_day < day:
-            late = (date_of(debt.unpaid_day), day - debt.unpaid_day, source.figure(debt.principal))
-            number = loan if source.options.find_name else None
-            rows.append((debt.member, (number, products[debt.product].name, *late)))
-    columns = make_columns(
-        loan=_("loan", "column of a member list"),
-        product=_("product", "column of a member list"),
-        due_since=_("due since", "column of a member list"),
-        days_late=_("days late", "column of a member list"),
-        principal=_("principal", "column of a member list"),
-    )
-    return tabulate_members(source, source.place.tr("Late loans"), columns, rows, day)
-
-
-def tabulate_tax(source: Source) -> Table:
-    """Return the tax that was kept back from each member in the days, and the interest that it was on."""
-    kept: dict[int, Counter[int]] = defaultdict(Counter)
-    for member, gross, tax in _walk_interest(source):
-        kept[member].update({0: gross, 1: tax, 3: tax})
-    for posting in source.walk_days(
-        general_key(GeneralClass.TAX, source.asset), source.first_day, source.last_day
-    ):
-        if posting.code == PostingCode.SURPLUS_TAX and owner_of(posting.contra) == surplus.ADDRESS_OF:
-            kept[surplus.read_member(posting.ref)].update({2: posting.amount, 3: posting.amount})
-    columns = make_columns(
-        interest=_("interest", "column of a member list"),
-        tax_on_interest=_("tax on interest", "column of a member list"),
-        tax_on_surplus=_("tax on surplus", "column of a member list"),
-        tax=_("tax", "column of the tax list"),
-    )
-    return _tabulate_sums(source, source.place.tr("Tax kept back"), columns, kept)
-
-
-def _walk_interest(source: Source) -> Iterator[tuple[int, int, int]]:
-    """Yield member, interest and tax of each crediting with tax: the leg after the tax names the account."""
-    saver_of = _make_saver_finder(source)
-    for key, __ in savings.PRODUCTS.scan(source.books.view):
-        owed = account_key(
-            savings.ADDRESS_OF, Chart.INTEREST_PAYABLE, source.asset, *savings.PRODUCTS.parts(key)
-        )
-        for after, tax in pairwise([None, *source.walk_days(owed, source.first_day, source.last_day)]):
-            if tax is not None and tax.code == PostingCode.SAVINGS_TAX:
-                if (
-                    after is not None
-                    and after.code == PostingCode.SAVINGS_INTEREST
-                    and after.height == tax.height
-                ):
-                    yield saver_of(after.contra), after.amount + tax.amount, tax.amount
-                else:
-                    yield NOBODY, tax.amount, tax.amount
 
 
 def tabulate_plan(source: Source) -> Table:
@@ -157,7 +106,7 @@ def tabulate_plan(source: Source) -> Table:
             _("check this node: coopd db check --books"),
         )
     lines = plan.terms.lines
-    rows: Iterable[_Row] = (
+    rows: Iterable[MemberRow] = (
         (r.member, (lines[r.line - 1].name, r.points, *map(source.figure, (r.gross, r.tax, r.kept, r.paid))))
         for r in payout.rows
     )
@@ -198,12 +147,8 @@ def _find_plan(source: Source) -> tuple[int, surplus.Plan]:
     return max(fitting, key=lambda one: (one[1].terms.year, one[1].declared_day, one[0]))
 
 
-def _load_portfolio(source: Source) -> Portfolio:
-    today = CurrentLoans(source.asset).catch_up(source.books)
-    return PastLoans(source.books, source.asset, today).go_back(source.last_day)
-
-
-def _make_saver_finder(source: Source) -> Callable[[bytes], int]:
+def make_saver_finder(source: Source) -> Callable[[bytes], int]:
+    """Return what finds the member of a savings account in the ledger."""
     return cache(partial(_find_saver, source))
 
 
@@ -220,7 +165,7 @@ def _find_saver(source: Source, account: bytes) -> int:
     return source.member_of.get(owner, NOBODY)
 
 
-def _tabulate_sums(
+def tabulate_sums(
     source: Source, title: str, columns: Sequence[Column], sums: dict[int, Counter[int]]
 ) -> Table:
     """Return amounts by member and column, with a last row of totals."""
@@ -232,7 +177,7 @@ def _tabulate_sums(
 
 
 def tabulate_members(
-    source: Source, title: str, columns: Sequence[Column], rows: Iterable[_Row], day: int
+    source: Source, title: str, columns: Sequence[Column], rows: Iterable[MemberRow], day: int
 ) -> Table:
     """Put number and name before each row; the numbers are those of the calendar year of a day."""
     members, find_name = source.members, source.options.find_name

@@ -3,12 +3,14 @@
 from collections.abc import Sequence
 from typing import Final, NamedTuple
 
-from node.backoffice.accounting.checklist import compare_statement, list_unlinked, list_unreconciled
+from node.backoffice.accounting.checklist import (
+    check_bank,
+    sum_suspense,
+)
 from node.backoffice.accounting.tills import Till
 from node.backoffice.risk.day_balances import Books, find_month_end
 from protocol.contracts.controls.imprest import get_last_review
 from protocol.contracts.controls_rules import ControlsRules
-from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.treasury.bookings import BOOKINGS, OPEN_BOOKINGS
 from protocol.contracts.treasury.records import OPEN_PAYMENTS, PAYMENTS, get_fund, get_line
 from protocol.money import date_from_days
@@ -41,27 +43,19 @@ def check_month(books: Books, asset: int, tills: Sequence[Till]) -> MonthEnd:
     # A month that has ended needs the statement of its last day. Until then, any of its days will do.
     statement_day = last_day if has_ended else today - day_of_month + 1
     sums = books.sum_until(asset, today)
-    suspense = sums[Chart.SUSPENSE].compute_balance(Chart.SUSPENSE) if Chart.SUSPENSE in sums else 0
     checks = [
         Check("trial_balance", abs(sum(one.debits - one.credits for one in sums.values()))),
-        Check("bank", _count_unreconciled(books, asset, statement_day)),
+        Check("bank", len(check_bank(books, asset, statement_day, last_day))),
         Check("tills", sum(one.state != "closed" for one in tills)),
         Check("entries", _count_entries(view, asset)),
         Check("payments", _count_payments(view, asset)),
-        Check("suspense", abs(suspense)),
+        Check("suspense", sum_suspense(books, asset, today)),
     ]
     if ControlsRules.after(view).imprest_limits:
         # A review in a month's closing days belongs to the month before.
         review_day = last_day if has_ended else min(today, statement_day + CLOSING_DAYS)
         checks.append(Check("review", int(get_last_review(view).time < books.find_midnight(review_day))))
     return MonthEnd(last_day, checks)
-
-
-def _count_unreconciled(books: Books, asset: int, statement_day: int) -> int:
-    return len(list_unreconciled(books.view, asset, statement_day)) + sum(
-        row.as_of < books.find_midnight(statement_day) or any(compare_statement(books, asset, keeper, row))
-        for keeper, row in list_unlinked(books.view, asset)
-    )
 
 
 def _count_entries(view: View, asset: int) -> int:

@@ -20,7 +20,7 @@ from node.store.environment import Peek
 from node.store.store import Store
 from protocol.addresses import choose_hrp
 from protocol.contracts.assets.records import ASSETS
-from protocol.contracts.ledger.accounts import ACCOUNT
+from protocol.contracts.ledger.accounts import ACCOUNT, AccountName
 from protocol.contracts.members.records import MEMBERS, Member
 from protocol.contracts.treasury.general import general_key
 from protocol.contracts.treasury.years import get_calendar
@@ -121,6 +121,13 @@ class Source:
     def figure(self, minor: int) -> Figure:
         """Return an amount of the currency."""
         return Figure(minor, self.place.asset(self.asset).decimals)
+
+    def walk_accounts(self, *classes: int) -> Iterator[AccountName]:
+        """Walk the ledger accounts of some classes in the currency. Cost: all accounts."""
+        for key, __ in self.books.state.scan(ACCOUNT.prefix):
+            name = AccountName.from_key(key.removeprefix(ACCOUNT.prefix))
+            if name.asset == self.asset and name.class_ in classes:
+                yield name
 
     def walk_days(self, account: bytes, first_day: int, last_day: int) -> Iterator[Posting]:
         """Walk the postings of an account in some days, newest first.

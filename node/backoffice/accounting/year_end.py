@@ -2,10 +2,10 @@
 
 from collections.abc import Callable
 from contextlib import closing
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any, Final
 
-from node.backoffice.accounting.checklist import Missing, list_missing
+from node.backoffice.accounting.checklist import Missing, check_lists, list_missing
 from node.backoffice.accounting.source import Options, Source, open_source
 from node.backoffice.risk.day_balances import Books
 from node.backoffice.surplus.plan_states import find_refusal, find_votes
@@ -62,6 +62,11 @@ class YearEndStatus:
     refusal: int
     money: Callable[[int], str]
 
+    @property
+    def awaits_closing(self) -> bool:
+        """Return whether it has ended and is not closed, and so has a checklist."""
+        return self.is_over and not self.is_closed
+
     def to_json(self, tr: Translator) -> dict[str, Any]:
         """Return it for programs."""
         return {
@@ -92,7 +97,7 @@ class YearEndStatus:
         ]
         for one in self.missing:
             lines += [f"  - {tr(one.what)}", f"      {one.command}"]
-        if self.is_over and not self.is_closed:
+        if self.awaits_closing:
             lines.append(
                 tr(
                     "Until that year is closed, bills for it that arrived later can still be posted to it: "
@@ -139,15 +144,16 @@ def load_standing(config: Config, currency: str, to_close: int | None = None) ->
         OperationError: those of the store; export.currency.
     """
     choose_vocabulary(config.chinese_words)
-    with (
-        closing(Store.open(config.store_path, readonly=True)) as store,
-        open_source(store, IN_ENGLISH, lambda _: ALL_DAYS, Options(currency=currency)) as source,
-    ):
-        return read_standing(source, to_close)
+    options = Options(currency=currency)
+    with closing(Store.open(config.store_path, readonly=True)) as store:
+        with open_source(store, IN_ENGLISH, lambda _: ALL_DAYS, options) as source:
+            year = read_standing(source, to_close)
+        lists = check_lists(store, year.last_day, options) if year.awaits_closing else []
+    return replace(year, missing=[*year.missing, *lists])
 
 
 def read_standing(source: Source, to_close: int | None = None) -> YearEndStatus:
-    """Read a year from books that are open, as `load_standing` does."""
+    """Read a year from books that are open, without comparing the lists."""
     view, place = source.books.view, source.place
     if not TreasuryRules.after(view).business_years:
         raise Failure(

@@ -3,6 +3,7 @@
 from itertools import takewhile
 
 from msgspec import UNSET, UnsetType
+from msgspec.structs import replace
 
 from node.backoffice.annual_report.figures import (
     CHART,
@@ -18,14 +19,16 @@ from node.backoffice.disclosure import GROUP_MEMBERS_MIN, is_few
 from node.backoffice.risk.budget import BudgetFile
 from node.backoffice.risk.day_balances import Books, NoJournal
 from node.backoffice.risk.history import count_members
-from node.backoffice.risk.portfolio import PastLoans, Portfolio
+from node.backoffice.risk.portfolio import Debt, PastLoans, Portfolio
 from node.store.state import build_tree
 from protocol.contracts import opening
 from protocol.contracts.controls_rules import ControlsRules
 from protocol.contracts.ledger.accounts import ACCOUNT
 from protocol.contracts.ledger.chart import Chart
+from protocol.contracts.lending.rules import LendingRules
 from protocol.contracts.members.records import ELIGIBLE, HEIGHT_LAST
 from protocol.contracts.savings import records as savings
+from protocol.contracts.treasury.rules import TreasuryRules
 from protocol.contracts.treasury.years import get_calendar, list_classes
 from protocol.finance.provisioning import FLOOR_FROM_DAYS
 from protocol.vm.view import View
@@ -58,12 +61,17 @@ def _state_day(books: Books, loans: PastLoans, day: int) -> Stated:
     changes = ELIGIBLE.scan(books.view, start=ELIGIBLE.key(HEIGHT_LAST - books.find_height(day + 1) + 1))
     height = next((HEIGHT_LAST - ELIGIBLE.parts(key)[0] for key, _ in changes), None)
     try:
-        late = [debt for _, debt in loans.go_back(day).walk_late(day, FLOOR_FROM_DAYS)]
+        portfolio = loans.go_back(day)
     except NoJournal:
         return Stated(height)
-    if is_few(count_members(late)):
-        return Stated(height, is_late_of_few=True)
-    return Stated(height, sum(debt.principal for debt in late))
+    late = _sum_unless_few([debt for _, debt in portfolio.walk_late(day, FLOOR_FROM_DAYS)])
+    rescheduled = [debt for debt in portfolio.debts.values() if debt.is_rescheduled]
+    is_shown = rescheduled and LendingRules.after(books.view).year_end_figures
+    return Stated(height, late, late is None, _sum_unless_few(rescheduled) if is_shown else UNSET)
+
+
+def _sum_unless_few(debts: list[Debt]) -> int | None:
+    return None if is_few(count_members(debts)) else sum(debt.principal for debt in debts)
 
 
 def make_basis(
@@ -85,7 +93,8 @@ def make_basis(
         if brings_results(book, asset, calendar, year)
     )
     powers = _state_powers(view, asset)
-    return Basis(asset, year, classes, stated, has_few, budget, powers, next(imports, UNSET))
+    basis = Basis(asset, year, classes, stated, has_few, budget, powers, next(imports, UNSET))
+    return replace(basis, names_suspense=True) if TreasuryRules.after(view).cut_off else basis
 
 
 def _state_powers(view: View, asset: int) -> Powers | UnsetType:

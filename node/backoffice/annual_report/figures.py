@@ -6,7 +6,7 @@ lists go by their counters, and the scans of treasury become lookups of every ke
 
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
-from typing import Annotated, Final, TypeAlias
+from typing import Annotated, Final, Literal, TypeAlias
 
 from msgspec import UNSET, Meta, Struct, UnsetType
 
@@ -54,11 +54,13 @@ class Stated(Struct, frozen=True, forbid_unknown_fields=True):
         members_height: of the last block that changed the number of members, for a year that has no
             headcount; None: not known.
         late: principal over 30 days late; None: not known, or of few members.
+        rescheduled: principal of rescheduled loans; None: of few members. It is absent if there is none.
     """
 
     members_height: Annotated[int, Meta(ge=0, le=HEIGHT_LAST)] | None = None
     late: _Count | None = None
     is_late_of_few: bool = False
+    rescheduled: _Count | UnsetType | None = UNSET
 
 
 class Basis(Struct, frozen=True, forbid_unknown_fields=True):
@@ -73,6 +75,8 @@ class Basis(Struct, frozen=True, forbid_unknown_fields=True):
             The proofs of a chain that does not run `controls` lack the field, as in earlier releases.
         opening_book: the import that brought in this year's income and expenses up to its cut-over. Other
             reports, and all of earlier releases, lack the field.
+        names_suspense: the suspense accounts and account 1630 have rows of their own. Reports on a chain
+            with earlier rules lack this field and `Stated.rescheduled`, which its programs would refuse.
     """
 
     asset: _Number
@@ -83,6 +87,7 @@ class Basis(Struct, frozen=True, forbid_unknown_fields=True):
     budget: BudgetFile | None = None
     controls: Powers | UnsetType = UNSET
     opening_book: Annotated[int, Meta(ge=1, lt=1 << 16)] | UnsetType = UNSET
+    names_suspense: Literal[True] | UnsetType = UNSET
 
 
 @dataclass(frozen=True, slots=True)

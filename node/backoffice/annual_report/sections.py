@@ -66,6 +66,14 @@ _DEBTS: Final = (
     (_("Bills"), (Chart.PAYABLES,)),
     (_("Borrowed from others"), (Chart.BORROWINGS,)),
 )
+_SUSPENSE_ASSETS: Final = (
+    (_("Unexplained bank debits", "annual report"), (Chart.UNEXPLAINED_DEBITS,)),
+    (_("Owed by members for reversed payments", "annual report"), (Chart.OWED_BY_MEMBERS,)),
+)
+_SUSPENSE_DEBTS: Final = (
+    (_("Unidentified receipts", "annual report"), (Chart.UNIDENTIFIED_RECEIPTS,)),
+    (_("Suspense account", "annual report"), (Chart.SUSPENSE,)),
+)
 _OWED_TO_MEMBERS: Final = (*_DEBTS[0][1], *_DEBTS[1][1])
 _EQUITY: Final = (
     (_("Members' shares"), (Chart.SHARE_CAPITAL,)),
@@ -331,7 +339,7 @@ class _Report:
     def describe_assets(self) -> Section:
         """The assets."""
         rows = self._rows_by_class(
-            _ASSETS,
+            (*_ASSETS, *_SUSPENSE_ASSETS) if self._figures.basis.names_suspense else _ASSETS,
             self._by_year(
                 lambda year: {one: balance for one, balance in year.closing.items() if one // 1_000 == 1}
             ),
@@ -356,7 +364,7 @@ class _Report:
 
         rows = [
             *self._rows_by_class(
-                _DEBTS,
+                (*_DEBTS, *_SUSPENSE_DEBTS) if self._figures.basis.names_suspense else _DEBTS,
                 credited(2),
                 _("Other debts"),
                 _("We owe in all"),
@@ -393,6 +401,10 @@ class _Report:
                 style="part",
             ),
             *self._row_if_any(_("as a part of all loans") + _STATED, part, "part"),
+            *self._row_if_any(
+                _("Rescheduled loans", "annual report") + _STATED,
+                lambda year: FEWER if year.stated.rescheduled is None else year.stated.rescheduled or 0,
+            ),
             self._row(
                 _("Set aside for bad loans"),
                 lambda year: -year.closing.get(Chart.LOSS_ALLOWANCE, 0),

@@ -34,6 +34,8 @@ REPORT_SCOPES: Final = {
     "results": Scope.BOOKS,
     "balance-sheet": Scope.BOOKS,
     "tax": Scope.ACCOUNTS,
+    "control-accounts": Scope.BOOKS,
+    "loans": Scope.LOANS,
     "late-loans": Scope.LOANS,
     "balances": Scope.ACCOUNTS | Scope.LOANS,
     "ledger": _ALL_ROWS,

@@ -10,18 +10,15 @@ from dataclasses import dataclass, field
 from itertools import islice
 from typing import Final
 
+from node.backoffice.loan_standing import open_loan
+from node.backoffice.risk.portfolio import list_products, read_debt
 from node.store.store import Store
-from protocol.contracts.lending.posting import open_book
-from protocol.contracts.lending.product_records import get_product
 from protocol.contracts.lending.records import (
     INSTALMENTS,
     PLANS,
     STATES,
     State,
-    get_loan,
-    get_state,
 )
-from protocol.contracts.lending.rules import LendingRules
 from protocol.vm.view import View
 
 BAND_ENDS: Final = (30, 60, 90)
@@ -123,22 +120,19 @@ class ArrearsIndex:
 
 
 def list_late(view: View, suspects: list[int], asset: int, today: int) -> Iterator[LateLoan]:
-    """List those of some loans that are late on a day, by the same book as the portfolio at risk."""
-    rules = LendingRules.after(view)
+    """List those of some loans that are overdue on a day."""
+    products = list_products(view, asset)
     for number in suspects:
-        loan, state = get_loan(view, number), get_state(view, number)
-        product = get_product(view, loan.product)
-        if product.asset != asset or not state.principal_out:
-            continue
-        book = open_book(view, number, loan, product, state, today, rules)
-        if days := book.days_late():
+        debt = read_debt(view, number, STATES.get(view, STATES.key(number)), products)
+        if debt is not None and (days := debt.count_days_overdue(today)):
+            book, product = open_loan(view, number, today), products[debt.product]
             plan = PLANS.get(view, PLANS.key(number))
             yield LateLoan(
                 number,
-                loan.member,
+                debt.member,
                 days,
                 overdue=book.count_due(),
-                principal=book.state.principal_out,
+                principal=debt.principal,
                 enforced_in=product.enforce_days - days if days < product.enforce_days else None,
                 written_off_in=max(0, product.charge_off_days - days),
                 asks_rows=0 if plan is None else plan.rows,

@@ -123,7 +123,11 @@ class Books:
         Raises:
             NoJournal: the day lies before what this node has.
         """
-        found = Counter({one: sums.compute_balance(one) for one, sums in self.sum_until(asset, day).items()})
+        return self.add_late(asset, day, self.sum_until(asset, day))
+
+    def add_late(self, asset: int, day: int, posted: dict[int, Sums]) -> Balances:
+        """Return the same from the sums of what was posted up to that day."""
+        found = Counter({one: sums.compute_balance(one) for one, sums in posted.items()})
         for account_class, debit in self.sum_late(asset, day).items():
             found[account_class] += Sums(debit).compute_balance(account_class)
         return dict(found)
@@ -131,6 +135,10 @@ class Books:
     def find_ended_year(self, day: int) -> int:
         """Return the last business year that is over at the end of a day."""
         return get_calendar(self.view).compute_year(day + 1) - 1
+
+    def is_year_end(self, day: int) -> bool:
+        """Return whether a day is the last of a business year."""
+        return get_calendar(self.view).compute_last_day(self.find_ended_year(day)) == day
 
     def sum_late(self, asset: int, day: int) -> Counter[int]:
         """Return by class the debits less credits that were posted after a day for a year that had ended."""

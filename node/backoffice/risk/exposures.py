@@ -20,6 +20,11 @@ AGES: Final = (0, 1, 31, 91, 366)
 HORIZONS: Final = (30, 90)
 """Days ahead within which something falls due."""
 _MONTHS: Final = 12
+_INSTANT_ACCESS: Final = (
+    savings.ProductKind.ON_DEMAND,
+    savings.ProductKind.REGULAR,
+    savings.ProductKind.OF_A_GROUP,
+)
 
 
 class Total(NamedTuple):
@@ -44,7 +49,8 @@ class Due:
 
     Args:
         instalments: that borrowers are to pay, without those that are late already.
-        deposits: that members may take: terms that end, notices, and withdrawals that wait.
+        deposits: that members may take: unpledged instant-access savings, terms that end, notices, and
+            withdrawals that wait.
     """
 
     days: int
@@ -74,7 +80,7 @@ def list_ageing(loans: PastLoans, day: int) -> list[Ageing]:
 def _age(portfolio: Portfolio, day: int) -> Iterator[Ageing]:
     cells: defaultdict[tuple[int, int], list[Debt]] = defaultdict(list)
     for debt in portfolio.debts.values():
-        cells[debt.product, bisect_right(AGES, max(day - debt.unpaid_day, 0)) - 1].append(debt)
+        cells[debt.product, bisect_right(AGES, debt.count_days_overdue(day)) - 1].append(debt)
     members = {cell: count_members(debts) for cell, debts in cells.items()}
     # Told elsewhere: the sum of all that is over 30 days late, and that of each product.
     hidden = list_hidden({cell: count for cell, count in members.items() if AGES[cell[1]] > AGES[1]})
@@ -122,9 +128,11 @@ def _walk_deposits(books: Books, asset: int) -> Iterator[tuple[int, int, int]]:
         (number,), product = savings.ACCOUNTS.parts(key), products[account.product]
         if product.asset != asset:
             continue
-        queued = waiting.get(number, 0)
-        later = savings.find_balance(view, number, product) - queued if account.matures else account.notice
-        for day, amount in ((0, queued), (account.matures or account.notice_day, later)):
+        now = waiting.get(number, 0)
+        if product.kind in _INSTANT_ACCESS:
+            now = max(now, savings.find_balance(view, number, product) - account.locked)
+        later = savings.find_balance(view, number, product) - now if account.matures else account.notice
+        for day, amount in ((0, now), (account.matures or account.notice_day, later)):
             if amount > 0:
                 yield day, account.member, amount
 

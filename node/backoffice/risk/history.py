@@ -56,7 +56,7 @@ class BalanceCursor:
             for one, (debits, credits) in books.sum_days(self._asset, day + 1, self._day).items():
                 self._sums[one] = Sums(self._sums[one].debits - debits, self._sums[one].credits - credits)
         self._day = day if day < books.last_day else None
-        return {one: sums.compute_balance(one) for one, sums in self._sums.items()}
+        return books.add_late(self._asset, day, self._sums)
 
 
 class Survey:

@@ -278,7 +278,7 @@ def format_risk(found: dict[str, Any], money: Money) -> list[str]:
         count = tr("{loans:>6,} loans", loans=line["loans"])
         out, part = (
             pad(money(line["principal"]), 18, is_right=True),
-            format_percent(line["partBp"] * PPM_PER_BP),
+            format_percent(line.get("atRiskBp", line["partBp"]) * PPM_PER_BP),
         )
         lines.append(f"  {tr(name, days=line['days'])}  {count}  {out}  {part:>8}")
     if "hidden" in found:

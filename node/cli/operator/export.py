@@ -65,8 +65,8 @@ def export(
         form: csv or xlsx; for the journal, ledger and trial balance also beancount and saf-t; for a statement
             also beancount, ofx and camt053.
         out: File to write.
-        report: journal, ledger, trial-balance, results, balance-sheet, balances, dormant, late-loans, tax,
-            plan, posted-later or statement. Default: journal.
+        report: journal, ledger, trial-balance, results, balance-sheet, balances, dormant, loans, late-loans,
+            guarantor-claims, tax, control-accounts, plan, posted-later or statement. Default: journal.
         from_day: First day, such as 2026-07-01.
         to_day: Last day.
         year: Business year, instead of the first and the last day.

@@ -2,10 +2,8 @@
 The plain records are there as `lending_*`.
 
 Portfolio at risk is what is out, whole, of loans of which anything is so many days late: PAR30, PAR60, PAR90.
-How late a loan is, is lending's (`contracts/lending/book.py`).
 """
 
-from bisect import bisect_right
 from collections.abc import Iterator
 from contextlib import contextmanager
 from itertools import islice
@@ -14,6 +12,8 @@ from typing import Annotated, Any, Final
 import msgspec
 
 from node.backoffice.loan_standing import open_if_disbursed
+from node.backoffice.risk.indicators import Ratio
+from node.backoffice.risk.portfolio import Portfolio, list_products, read_debt, sum_totals
 from node.client.json_values import choice_json, parse_network_address, to_hex
 from node.gateway.dispatch import Method
 from node.gateway.method_access import Access, PublicCase
@@ -36,7 +36,6 @@ from protocol.contracts.lending.early_payments import has_prepayments
 from protocol.contracts.lending.errors import LendingError
 from protocol.contracts.lending.expired_offers import is_lapsed
 from protocol.contracts.lending.pay_days import apply_member_pay_day
-from protocol.contracts.lending.posting import open_book
 from protocol.contracts.lending.product_options import has_set_off
 from protocol.contracts.lending.product_records import Product, get_product
 from protocol.contracts.lending.records import (
@@ -50,7 +49,6 @@ from protocol.contracts.lending.records import (
     Loan,
     LoanStatus,
     get_loan,
-    get_state,
 )
 from protocol.contracts.lending.rules import LendingRules
 from protocol.contracts.lending.terms import compute_fee, compute_rate, make_rows
@@ -448,12 +446,16 @@ class RiskParams(Params):
 
 
 class RiskLine(Form):
-    """What is out of loans that are more than so many days late, and its part of all that is out."""
+    """What is out of loans that are more than so many days late, and its part of all that is out.
+
+    `partBp` is rounded down. `atRiskBp` is rounded to the nearest, as on all screens and reports.
+    """
 
     days: int
     loans: int
     principal: str
     part_bp: int
+    at_risk_bp: int
 
 
 class Risk(Form):
@@ -470,38 +472,24 @@ class Risk(Form):
 
 async def get_risk(call: Call, params: RiskParams) -> Risk:
     """Add up what is out by how late it is."""
-    # Least days late of each line, after a first one for all loans.
-    least = (0, *[days + (days > 1) for days in LATE_DAYS])
-    counts, sums, allowance = [0] * len(least), [0] * len(least), 0
-    at, after, left, has_more = params.at, 0, LOANS_WALKED_MAX, True
+    portfolio, at, after, left, has_more = Portfolio(), params.at, 0, LOANS_WALKED_MAX, True
     while has_more and left:
         await call.work.turn()
         with _open(call, at) as (view, height, today):
-            size = min(LOANS_A_TURN, left)
-            walk = islice(STATES.scan(view, start=STATES.key(after) + b"\x00"), size + 1)
-            numbers = [STATES.parts(key)[0] for key, _ in walk]
-            for out, kept, days_late in _walk(view, numbers[:size], params.asset, today):
-                allowance += kept
-                for n in range(bisect_right(least, days_late)):
-                    counts[n] += 1
-                    sums[n] += out
-        at, after, left, has_more = height, max(numbers[:size], default=0), left - size, len(numbers) > size
-    lines = [
-        RiskLine(days, counts[n], str(sums[n]), sums[n] * WHOLE_BP // (sums[0] or 1))
-        for n, days in enumerate(LATE_DAYS, 1)
-    ]
-    return Risk(height, today, counts[0], str(sums[0]), str(allowance), lines, not has_more)
-
-
-def _walk(view: View, numbers: list[int], asset: int, today: int) -> Iterator[tuple[int, int, int]]:
-    """Give (principal that is out, allowance, days late) of those loans that are out in an asset."""
-    for number in numbers:
-        loan, kept = get_loan(view, number), get_state(view, number)
-        product = get_product(view, loan.product)
-        if product.asset == asset and kept.principal_out:
-            allowance = kept.allowance
-            book = open_book(view, number, loan, product, kept, today, LendingRules.after(view))
-            yield book.state.principal_out, allowance, book.days_late()
+            size, products = min(LOANS_A_TURN, left), list_products(view, params.asset)
+            rows = list(islice(STATES.scan(view, start=STATES.key(after) + b"\x00"), size + 1))
+            for key, stored in rows[:size]:
+                (after,) = STATES.parts(key)
+                portfolio.put(after, read_debt(view, after, stored, products))
+            allowance = sum_totals(view, params.asset).allowance
+        at, left, has_more = height, left - size, len(rows) > size
+    whole, lines = portfolio.owed.total(), []
+    for days in LATE_DAYS:
+        count, part = portfolio.sum_at_risk(today, days + (days > 1))
+        lines.append(
+            RiskLine(days, count, str(part), part * WHOLE_BP // (whole or 1), Ratio(part, whole).bp or 0)
+        )
+    return Risk(height, today, len(portfolio.debts), str(whole), str(allowance), lines, not has_more)
 
 
 _WITHOUT_MEMBER: Final = PublicCase("anyone, without `address`", lambda params: params.address is None)

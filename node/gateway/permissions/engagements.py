@@ -49,6 +49,19 @@ _LAST_DAY: Final = 2_932_896
 _ALWAYS: Final = ("0000-01-01", "9999-12-31")
 """Days that no engagement has."""
 _WHOLE_FILE: Final = Scope.ACCOUNTS | Scope.LOANS | Scope.NAMES
+_REPORTS_OF_ONE_DAY: Final = (
+    "balance-sheet",
+    "balances",
+    "control-accounts",
+    "late-loans",
+    "loans",
+    "posted-later",
+)
+_REPORT_SCOPES: Final = {
+    **REPORT_SCOPES,
+    **dict.fromkeys(("dormant", "guarantor-claims"), Scope.ACCOUNTS | Scope.LOANS),
+    "posted-later": Scope.BOOKS,
+}
 _SCOPE_OF_CONTRACT: Final = {
     **dict.fromkeys(("kernel", "treasury", "ledger", "sched", "docs", "multisig", "registry"), Scope.BOOKS),
     **dict.fromkeys(("lending", "security", "credit"), Scope.LOANS),
@@ -196,19 +209,12 @@ def _of_today(scope: int, param: str = "", kind: Kind = MEMBER) -> AuditRule:
 def _of_report(call: Call, parties: Parties, params: Any) -> Need:
     """A report needs what it needs in a regulator's pack, and the names if it has them."""
     report, names = params.report, Scope.NAMES if getattr(params, "names", False) else 0
-    scope = (
-        REPORT_SCOPES.get(
-            report, Scope.ACCOUNTS | (Scope.LOANS if report in ("dormant", "guarantor-claims") else 0)
-        )
-        | names
-    )
-    if report == "posted-later":
-        scope = Scope.BOOKS | names
+    scope = _REPORT_SCOPES.get(report, Scope.ACCOUNTS) | names
     if report == "entries":
         scope = _find_class_scope(params.account_class) | names
     if report in ("dormant", "guarantor-claims", "plan"):
         return Need(scope, _find_days(call, call.height))
-    is_of_one_day = report in ("balance-sheet", "posted-later", "balances", "late-loans") and params.to_day
+    is_of_one_day = report in _REPORTS_OF_ONE_DAY and params.to_day
     return Need(scope, (params.to_day,) * 2) if is_of_one_day else _of_postings(scope, params, ())
 
 

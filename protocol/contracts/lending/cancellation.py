@@ -16,7 +16,7 @@ from protocol.contracts.lending.decisions import get_committee_actor
 from protocol.contracts.lending.disbursement_charges import include_charges, list_charges
 from protocol.contracts.lending.errors import CancellationError
 from protocol.contracts.lending.events import ReasonGiven
-from protocol.contracts.lending.posting import load_book, save_state
+from protocol.contracts.lending.posting import catch_up_year, load_book, save_state
 from protocol.contracts.lending.privacy import check_concerned
 from protocol.contracts.lending.product_records import ledger_key
 from protocol.contracts.lending.records import (
@@ -182,6 +182,7 @@ def _erase(ctx: Context, number: int, book: Book, stored: State, current: bytes)
     def open_empty(day: int) -> Book:
         return Book(book.rules, book.product, loan, replace(nothing, as_of=day), rows.__getitem__)
 
+    catch_up_year(ctx, number, loan, stored)
     for last_day in year_end.list_last_days(ctx, book.product.asset, loan.start):
         if ended := recall(view, book.rules, number, last_day, today):
             year_end.note_change(ctx, number, ended.state, open_empty(last_day), current)

@@ -36,6 +36,7 @@ from protocol.contracts.lending import (
     take_over,
     write_off,
     year_end,
+    year_positions,
 )
 from protocol.contracts.lending.early_payments import INTENTS
 from protocol.contracts.lending.errors import (
@@ -296,6 +297,7 @@ VERSION_4: Final = dataclasses.replace(
         checkpoints.CHECKPOINTS,
         checkpoints.CHECKPOINT_ROWS,
         year_end.YEAR_TOTALS,
+        year_positions.YEAR_POSITIONS,
         cover.ENDED_LOANS,
         cover.KEPT_GUARANTEES,
         cover.MISSING_COVER,

@@ -12,9 +12,9 @@ from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.lending.book import Book
 from protocol.contracts.lending.product_records import Product, ledger_key, list_bands
 from protocol.contracts.lending.records import ID, State, Total
+from protocol.contracts.lending.year_positions import compute_accrued, restate_position
 from protocol.contracts.treasury import cut_off
 from protocol.contracts.treasury.years import find_year, get_calendar
-from protocol.finance.day_count import ACCRUAL_UNIT, DayCount, position
 from protocol.finance.provisioning import compute_top_up
 from protocol.vm.context import Context
 from protocol.vm.keys import uint_key
@@ -66,6 +66,7 @@ def note_change(ctx: Context, number: int, old: State, book: Book, payer: bytes 
         payer: the account that has paid the difference, if there is one.
     """
     product, last_day = book.product, book.state.as_of
+    restate_position(ctx.view, number, book)
     before, after = (_list_balances(product, state, last_day) for state in (old, book.state))
     total = YEAR_TOTALS.get(
         ctx.view, YEAR_TOTALS.key(book.loan.product, get_calendar(ctx.view).compute_year(last_day))
@@ -101,9 +102,7 @@ def note_penalties(ctx: Context, number: int, book: Book, amount: int) -> None:
 
 def _list_balances(product: Product, state: State, last_day: int) -> dict[int, int]:
     """Return what a state contributes to each class at the end of a year, as debits less credits."""
-    convention = DayCount(product.day_count)
-    parts = position(last_day + 1, convention) - position(state.as_of, convention)
-    accrued = (state.accrued + state.earning_slope * parts) // ACCRUAL_UNIT
+    accrued = compute_accrued(product, state, last_day + 1)
     return {
         Chart.LOANS: state.principal_out,
         Chart.ESCROW: -state.advance,

@@ -71,8 +71,8 @@ def test_arrears_agree_with_the_portfolio_at_risk_as_loans_are_paid_and_age(town
 def test_the_arrears_list_opens_only_the_late_loans_and_reads_no_loan_twice(town, monkeypatch):
     ask(town, "manager", "staff_listArrears")
     opened, filed = [], []
-    open_book, file = arrears.open_book, arrears.ArrearsIndex._file
-    monkeypatch.setattr(arrears, "open_book", lambda *given: opened.append(given[1]) or open_book(*given))
+    open_loan, file = arrears.open_loan, arrears.ArrearsIndex._file
+    monkeypatch.setattr(arrears, "open_loan", lambda *given: opened.append(given[1]) or open_loan(*given))
     monkeypatch.setattr(arrears.ArrearsIndex, "_file", lambda *given: filed.append(given[2]) or file(*given))
     repay(town.coop, 3, 10_00)
     ask(town, "manager", "staff_listArrears")

@@ -2,8 +2,9 @@
 
 import pytest
 
+from node.common.journal.postings import format_day
 from tests.node.busy_books import AUDITOR, post_entry
-from tests.protocol.founded import c
+from tests.protocol.founded import DAY, c
 from tests.web.staff.books import enter, lend, select
 from tests.web.staff.inspection import inspect
 
@@ -118,3 +119,18 @@ def test_step_27_an_auditor_reads_a_file_raises_a_finding_gets_an_answer_and_is_
     supervisor.see("Ended")
     auditor.see("This account holds no office")
     assert auditor.menu() == []
+
+
+def test_an_auditor_of_an_earlier_period_gets_the_loan_book_and_statements_of_that_period(office):
+    override_a_rule(office)
+    last_day = format_day(office.coop.today)
+    office.coop.wait(2 * DAY)
+    engage(office.laptop("supervisor", "audit/engagements"), last_day=last_day)
+    auditor = office.laptop(AUDITOR, "loans")
+    auditor.see("Loan book", "Tumaini Wambiro", "3,000.00")
+    inspect(auditor, "audit-loan-book")
+    auditor.go("members/6")
+    auditor.see("Tumaini Wambiro", "Opening balance")
+    officer = office.laptop("loan_officer", "loans")
+    officer.click("All loans")
+    officer.see("Loan book", "Active")

@@ -3,13 +3,14 @@
 import base64
 import binascii
 from collections.abc import Iterator
+from contextlib import suppress
 from typing import Annotated, Any, Final
 
 import msgspec
 
 from node.backoffice.account_names import list_sub_accounts
-from node.backoffice.accounting.checklist import compare_statement
-from node.backoffice.accounting.month_end import check_month
+from node.backoffice.accounting.checklist import NOT_COMPARED, Missing, check_lists, compare_statement
+from node.backoffice.accounting.month_end import Check, check_month
 from node.backoffice.accounting.payment_lists import Batch, check_batch, count_payments
 from node.backoffice.accounting.source import Options, open_source
 from node.backoffice.accounting.tills import list_tills
@@ -208,10 +209,15 @@ class YearChecklist(Form):
 
 
 class Checklists(Form):
-    """What is left to do for the month and for the year."""
+    """What is left to do for the month and for the year.
+
+    While `isComparing`, the comparison of the lists with the trial balance is open; ask again with `ticket`.
+    """
 
     month: MonthChecklist
     year: YearChecklist
+    ticket: int | None
+    is_comparing: bool
 
 
 class BatchRow(Form):
@@ -365,14 +371,28 @@ async def list_bank_accounts(call: Call, params: AssetParams) -> list[BankAccoun
         ]
 
 
-async def get_checklists(call: Call, params: AssetParams) -> Checklists:
+async def get_checklists(call: Call, params: TicketParams) -> Checklists:
     """Return the checks of the month, and the year as `coopd year` shows it."""
     with open_books(call, params.asset) as books:
         tills = list_tills(books, make_moment(call, books.view), params.asset)
         month, symbol = check_month(books, params.asset, tills), get_asset(books.view, params.asset).symbol
     tr = Translator(call.language)
     with refusing(), open_source(call.store, tr, lambda __: ALL_DAYS, Options(currency=symbol)) as source:
-        return Checklists(write_month_end(month), _write_year(read_standing(source), call.language))
+        year = read_standing(source)
+    days = frozenset({month.last_day, *([year.last_day] if year.awaits_closing else [])})
+    options = Options(currency=symbol, pulse=call.service.report_worker.pulse)
+
+    def compare() -> dict[int, list[Missing]]:
+        return {day: check_lists(call.store, day, options) for day in days}
+
+    ticket, compared = None, None
+    with suppress(RpcFailure):  # While other reports keep the gateway busy, this check stays open.
+        ticket, compared = await await_report(call, params, ("lists", days), compare)
+    lists = compared or {day: [NOT_COMPARED] for day in days}
+    month.checks.append(Check("lists", len(lists[month.last_day])))
+    year.missing.extend(lists[year.last_day] if year.awaits_closing else ())
+    is_comparing = ticket is not None and compared is None
+    return Checklists(write_month_end(month), _write_year(year, call.language), ticket, is_comparing)
 
 
 def _write_year(year: YearEndStatus, language: str) -> YearChecklist:
@@ -464,11 +484,12 @@ METHODS: tuple[Method[Any], ...] = (
     ),
     Method(
         "staff_getChecklists",
-        AssetParams,
+        TicketParams,
         Checklists,
         "What is left to do at the end of the month and of the year.",
         get_checklists,
         BOOKS_ERRORS,
+        param_texts=TICKET_TEXT,
         access=Access(offices=ACCOUNTING, log=Log.NEVER, auditor=engagements.BOOKS_TODAY),
     ),
     Method(

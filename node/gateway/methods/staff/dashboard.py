@@ -3,6 +3,7 @@
 from contextlib import suppress
 from typing import Any, Final
 
+from node.backoffice.accounting.checklist import count_unassigned
 from node.backoffice.accounting.key_figures import read_key_figures
 from node.backoffice.accounting.month_end import MonthEnd, check_month
 from node.backoffice.accounting.tills import Till, list_tills
@@ -89,7 +90,7 @@ class Dashboard(Form):
     """The state of a co-op. `indicators` is empty until this gateway has first calculated them.
 
     `findingsDue` has the deadline of each finding that awaits an answer. `isReviewDue` says that a sum of
-    the officers' limits is nearly used up.
+    the officers' limits is nearly used up. `unassigned` counts the bank entries that wait in suspense.
     """
 
     members: int
@@ -103,6 +104,7 @@ class Dashboard(Form):
     indicators: list[IndicatorForm]
     alarms: list[AlarmForm]
     is_review_due: bool
+    unassigned: int
 
 
 class Exposures(Form):
@@ -137,6 +139,7 @@ def _read_dashboard(call: Call, books: Books, asset: int) -> Dashboard:
         indicators=[],
         alarms=[],
         is_review_due=any(one.is_due for one in list_sums(books.view)),
+        unassigned=count_unassigned(books.view, asset, books.last_day),
     )
 
 

@@ -10,6 +10,8 @@ from node.backoffice.loans import applications
 from node.backoffice.loans.applications import Application
 from node.backoffice.loans.arrears import BAND_ENDS, LateLoan, list_late
 from node.backoffice.reminders.reminder import StateAtTime
+from node.backoffice.risk.indicators import Ratio
+from node.backoffice.risk.portfolio import sum_totals
 from node.gateway.dispatch import Method
 from node.gateway.method_access import Access
 from node.gateway.methods.due import open_moment
@@ -22,7 +24,8 @@ from node.gateway.permissions.offices import LENDING
 from node.gateway.schemas import Form
 from node.gateway.service import Call
 from protocol.contracts.lending.product_records import get_product
-from protocol.contracts.lending.records import PLANS, TOTALS, get_loan
+from protocol.contracts.lending.records import PLANS, get_loan
+from protocol.finance.provisioning import FLOOR_FROM_DAYS
 from protocol.money import compute_day
 from protocol.types import Seconds
 from protocol.vm.view import View
@@ -107,7 +110,10 @@ class ArrearsBand(Form):
 
 
 class ArrearsPage(Form):
-    """A page of the `total` loans that were asked for, all bands, and the totals of all running loans."""
+    """A page of the `total` loans that were asked for, all bands, and the totals of all running loans.
+
+    `atRiskBp` is the portfolio at risk over 30 days, in basis points.
+    """
 
     as_of: int
     loans: int
@@ -115,6 +121,7 @@ class ArrearsPage(Form):
     bands: list[ArrearsBand]
     total: int
     items: list[ArrearsRow]
+    at_risk_bp: int
 
 
 async def list_applications(call: Call, params: ApplicationsParams) -> ApplicationList:
@@ -171,14 +178,11 @@ async def list_arrears(call: Call, params: LoansInArrearsParams) -> ArrearsPage:
     with call.store.view() as state:
         view = View(state)
         items = [_write_late(call, view, one) for one in chosen[params.skip : params.skip + params.limit]]
-        totals = [
-            row
-            for key, row in TOTALS.scan(view)
-            if get_product(view, TOTALS.parts(key)[0]).asset == params.asset
-        ]
+        totals = sum_totals(view, params.asset)
     await log_reading(call, "staff_listArrears", [one.member for one in items], is_repeated=True)
-    loans, principal = sum(one.loans for one in totals), sum(one.principal for one in totals)
-    return ArrearsPage(today, loans, str(principal), _sum_bands(late), len(chosen), items)
+    at_risk = Ratio(sum(one.principal for one in late if one.days_late >= FLOOR_FROM_DAYS), totals.principal)
+    bands = _sum_bands(late)
+    return ArrearsPage(today, totals.loans, str(totals.principal), bands, len(chosen), items, at_risk.bp or 0)
 
 
 async def _find_late(call: Call, asset: int) -> tuple[int, list[LateLoan]]:

@@ -34,7 +34,7 @@ from node.gateway.methods.staff.long_reports import (
 )
 from node.gateway.permissions import engagements
 from node.gateway.permissions.office_reads import log_reading
-from node.gateway.permissions.offices import ACCOUNTING
+from node.gateway.permissions.offices import ACCOUNTING, LENDING
 from node.gateway.schemas import Form
 from node.gateway.service import Call
 from protocol.contracts.assets.records import get_asset
@@ -55,8 +55,10 @@ ReportName: TypeAlias = Literal[
     "balances",
     "dormant",
     "guarantor-claims",
+    "loans",
     "late-loans",
     "tax",
+    "control-accounts",
     "plan",
     "statement",
     "entries",
@@ -88,6 +90,18 @@ class ReportFileParams(ReportParams, kw_only=True):
     """A report, and whether it has members' names."""
 
     names: bool = False
+
+
+class LoanBookPageParams(ReportPageParams, kw_only=True):
+    """The same for the one report that lending staff read too."""
+
+    report: Literal["loans"] = "loans"
+
+
+class LoanBookFileParams(ReportFileParams, kw_only=True):
+    """The loan book, and whether it has members' names."""
+
+    report: Literal["loans"] = "loans"
 
 
 class ReportColumn(Form):
@@ -273,7 +287,7 @@ _TEXTS: Final = {
     "member": "whose current account a statement is of",
     "accountClass": "the general ledger account of the entries, such as 1010",
 }
-METHODS: tuple[Method[Any], ...] = (
+_PAGE, _FILE = (
     Method(
         "staff_getReport",
         ReportPageParams,
@@ -299,5 +313,24 @@ METHODS: tuple[Method[Any], ...] = (
         (*REPORT_ERRORS, "directory.loading", "reader.no_log"),
         access=Access(offices=ACCOUNTING, auditor=engagements.REPORT_EXPORT),
         param_texts={**_TEXTS, "names": "whether to add members' names from the directory"},
+    ),
+)
+_LOAN_READERS: Final = tuple(dict.fromkeys((*LENDING, *ACCOUNTING)))
+METHODS: tuple[Method[Any], ...] = (
+    _PAGE,
+    _FILE,
+    replace(
+        _PAGE,
+        name="staff_getLoanBook",
+        params=LoanBookPageParams,
+        summary="A page of the loan book of a day. It is logged.",
+        access=Access(offices=_LOAN_READERS, auditor=engagements.REPORT),
+    ),
+    replace(
+        _FILE,
+        name="staff_exportLoanBook",
+        params=LoanBookFileParams,
+        summary="The loan book of a day as an xlsx workbook. It is logged.",
+        access=Access(offices=_LOAN_READERS, auditor=engagements.REPORT_EXPORT),
     ),
 )

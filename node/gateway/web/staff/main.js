@@ -14,6 +14,7 @@ import { forgetLists } from './list.js';
 import { lock, startGuarding } from './lock.js';
 import { explainRefusal } from './parts.js';
 import { forgetSearches, loadWanted, refreshNameless, refreshPeople } from './people.js';
+import { loadAccess } from './reports/access.js';
 import { SCREENS, mayOpen } from './screens.js';
 import { addStaffTexts } from './texts.js';
 import { warnOfVoidedCounts } from './till/requests.js';
@@ -117,6 +118,7 @@ async function load() {
   if (location.hash.startsWith('#demo/')) await takeDemoKey();
   const [session] = await Promise.all([visit.proof && call('staff_getSession', { address: me.address }), meet()]);
   Object.assign(user, session);
+  user.engagement = user.offices.includes('engaged') ? await loadAccess() : null;
   if (user.hasDirectory) refreshNameless();
   if (findRoute() !== shown.route) turnTo(findRoute());
   const screen = shown;

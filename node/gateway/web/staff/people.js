@@ -117,7 +117,7 @@ export function person(who, { isLink = false } = {}) {
   return isLink && one.member ? h('a.person', { href: `#members/${one.member}` }, parts) : h('span.person', parts);
 }
 
-const searchesNames = () => user.hasDirectory && (mayOpen('members') || holds('bookkeeper'));
+const searchesNames = () => user.hasDirectory && (mayOpen('members') || holds('bookkeeper', 'engaged'));
 
 /** @returns {Promise<{matches: Match[], hasMore: boolean}>} */
 async function search(text, includesStaff) {

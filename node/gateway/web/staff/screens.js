@@ -17,15 +17,16 @@ const LENDING = ['loan_officer', 'credit'];
 const STAFF = [...COUNTER, ...LENDING, 'treasurer', 'compliance', ...READ_ALL];
 
 /**
- * `offices` see the screen; without that list every office does that is not in `except`.
- * @type {Record<string, {icon: string, offices?: string[], except?: string[]}>}
+ * `offices` see the screen; without that list every office does that is not in `except`. An auditor needs
+ * all parts of `scope`.
+ * @type {Record<string, {icon: string, offices?: string[], except?: string[], scope?: string[]}>}
  */
 export const SCREENS = {
   dashboard: { icon: 'dashboard', offices: ['treasurer', ...READ_ALL] },
-  members: { icon: 'member', offices: [...STAFF, 'engaged'] },
+  members: { icon: 'member', offices: [...STAFF, 'engaged'], scope: ['accounts', 'loans', 'names'] },
   counter: { icon: 'print', offices: ['desk', 'treasurer', ...READ_ALL] },
   till: { icon: 'till', offices: ['cashier', 'custodian', 'treasurer'] },
-  loans: { icon: 'loan', offices: [...LENDING, 'engaged', ...READ_ALL] },
+  loans: { icon: 'loan', offices: [...LENDING, 'engaged', ...READ_ALL], scope: ['loans'] },
   approvals: { icon: 'approval', except: ['engaged'] },
   accounting: { icon: 'book', offices: ['bookkeeper', 'treasurer', 'custodian', 'engaged', ...READ_ALL] },
   bank: { icon: 'transfer', offices: ['bookkeeper', 'treasurer', ...READ_ALL] },
@@ -44,6 +45,14 @@ export const SCREENS = {
  */
 export function mayOpen(name) {
   if (!Object.hasOwn(SCREENS, name)) return false;
-  const { offices, except = [] } = SCREENS[name];
+  const { offices, except = [], scope } = SCREENS[name];
+  if (scope && engagementFor(name)) return user.engagement.covers(...scope);
   return offices ? holds(...offices) : user.offices.some((office) => !except.includes(office));
 }
+
+/**
+ * What the user's engagement covers, if a screen is open to them only as an auditor.
+ * @param {string} name
+ */
+export const engagementFor = (name) =>
+  holds(...SCREENS[name].offices.filter((office) => office !== 'engaged')) ? null : user.engagement;

@@ -4,8 +4,9 @@ import { hasText, t } from '../i18n.js';
 /**
  * `offices` are those of permissions/offices.py: the roles on the chain, with `cashier`, `custodian`, `board` also
  * for a founder, `credit` for any loan committee, and `engaged` for an auditor with a running engagement.
+ * `engagement` says what that covers, as `Access` of reports/access.js.
  * @type {{address: string | null, member: number | null, offices: string[], hasDirectory: boolean,
- *   hasSpare: boolean | null, unconfirmed: string[]}}
+ *   hasSpare: boolean | null, unconfirmed: string[], engagement?: any}}
  */
 export const user = { address: null, member: null, offices: [], hasDirectory: false, hasSpare: null, unconfirmed: [] };
 

@@ -1,18 +1,18 @@
 // The checklists of the month and of the year, and the resolution that closes the year.
 import { signButton } from '../../controls.js';
-import { h } from '../../dom.js';
+import { h, reload } from '../../dom.js';
 import { dateOfDay, t } from '../../i18n.js';
 import { me } from '../../me.js';
 import { price } from '../../money.js';
 import { decodeProgram } from '../../methods/programs.js';
-import { ask } from '../../rpc.js';
+import { ask, call } from '../../rpc.js';
 import { review } from '../actions/review.js';
 import { badge, banner, panel } from '../parts.js';
 import { personText } from '../people.js';
 import { dayOfIso, isoDay } from '../reports/fields.js';
 import { mayOpen } from '../screens.js';
 import { holds, user } from '../user.js';
-import { checkLine, monthChecks, monthTitle } from './month_end.js';
+import { checkLine, listsRoute, monthChecks, monthTitle } from './month_end.js';
 
 /** Each check of the year: the kinds of items that it covers, and where they are dealt with. */
 const YEAR_CHECKS = {
@@ -25,15 +25,40 @@ const YEAR_CHECKS = {
   opening: { kinds: ['opening'], route: null },
 };
 
+/** The lists are compared once for each visit of a screen, since that reads every account. */
+let ticket = null;
+
+export function forgetComparison() {
+  ticket = null;
+}
+
+async function loadChecklists(asset) {
+  const checklists = await call('staff_getChecklists', { asset, ticket });
+  ticket = checklists.ticket;
+  if (checklists.isComparing) reload();
+  return checklists;
+}
+
+/**
+ * If one of a request's calls closes a year, a function that draws its result and checklist for the approver.
+ * @param {any[]} calls
+ */
+export async function loadClosing(calls) {
+  const closing = calls.find(({ name }) => name === 'treasury.close_year')?.values;
+  if (!closing || !holds('board', 'manager', 'supervisors', 'treasurer')) return null;
+  const { year } = await loadChecklists(closing.asset);
+  return year.year === closing.year && !year.isClosed ? () => [warning(year, closing.asset), yearChecks(year)] : null;
+}
+
 /**
  * The checklists, and the request of the approvals queue that calls a method, if one waits.
  * @param {string} method
  */
 export async function loadYear(method) {
-  const { checklists, approvals } = await ask({
-    checklists: ['staff_getChecklists', { asset: me.asset }],
-    'approvals?': mayOpen('approvals') && ['approvals_list', { address: user.address }],
-  });
+  const [checklists, { approvals }] = await Promise.all([
+    loadChecklists(me.asset),
+    ask({ 'approvals?': mayOpen('approvals') && ['approvals_list', { address: user.address }] }),
+  ]);
   const calls = ({ program }) => (program.length > 2 ? decodeProgram(program) : []);
   const isWanted = ({ name, values }) => name === method && values.asset === me.asset;
   return { ...checklists, request: approvals?.items.find((one) => calls(one).some(isWanted))?.item };
@@ -48,14 +73,15 @@ function describeItem({ kind, values }) {
   return t(`accounting.missing.${kind}`, { ...values, ...more, n: Number(values.n) });
 }
 
-function yearChecks({ missing }) {
+function yearChecks({ missing, lastDay }) {
+  const lists = { kinds: ['lists', 'lists_unchecked'], route: listsRoute(lastDay) };
   function line([name, { kinds, route }]) {
     const [items, text] = [missing.filter(({ kind }) => kinds.includes(kind)), t(`accounting.check.${name}`)];
     if (!items.length) return checkLine('passed', text);
     const below = items.map((one) => h('span.soft.small.below', describeItem(one)));
     return checkLine('open-item', [text, below], route && h('a', { href: `#${route}` }, t('accounting.open')));
   }
-  return h('ul.lines.checks', Object.entries(YEAR_CHECKS).map(line));
+  return h('ul.lines.checks', Object.entries({ ...YEAR_CHECKS, lists }).map(line));
 }
 
 function statements({ firstDay, lastDay, isClosed }) {
@@ -66,16 +92,18 @@ function statements({ firstDay, lastDay, isClosed }) {
   return h('div.buttons', ['results', 'balance-sheet', 'trial-balance'].map(link), closed);
 }
 
-function closeButton({ year, missing, result }) {
-  const close = () => review([['treasury.close_year', { asset: me.asset, year }]]);
+function warning({ missing, result }, asset) {
   const note = [
-    t('accounting.permanent.note', { sum: price(result) }),
+    t('accounting.permanent.note', { sum: price(result, asset) }),
     missing.length > 0 && t('accounting.stillOpen', { n: missing.length }),
   ];
-  return [
-    banner('warn', t('accounting.permanent'), note.filter(Boolean).join(t('form.space'))),
-    h('div.buttons', signButton(t('accounting.closeYear', { year }), close)),
-  ];
+  return banner('warn', t('accounting.permanent'), note.filter(Boolean).join(t('form.space')));
+}
+
+function closeButton(checklist) {
+  const { year } = checklist;
+  const close = () => review([['treasury.close_year', { asset: me.asset, year }]]);
+  return [warning(checklist, me.asset), h('div.buttons', signButton(t('accounting.closeYear', { year }), close))];
 }
 
 function nextStep(year, request, access) {

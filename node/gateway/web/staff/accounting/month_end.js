@@ -2,6 +2,7 @@
 import { h } from '../../dom.js';
 import { DAY, t } from '../../i18n.js';
 import { amount } from '../../money.js';
+import { isoDay } from '../reports/fields.js';
 
 const OF_AMOUNTS = ['trial_balance', 'suspense'];
 const GRAVE = ['trial_balance', 'bank'];
@@ -14,6 +15,9 @@ const ROUTES = {
   suspense: 'accounting/ledger',
   review: 'accounting/review',
 };
+
+/** The report that compares the lists with the trial balance. @param {number} day */
+export const listsRoute = (day) => `reports/control-accounts/${isoDay(day)}/${isoDay(day)}`;
 
 /** @typedef {{lastDay: number, checks: {kind: string, left: string}[]}} MonthEnd */
 
@@ -36,13 +40,14 @@ export const checkLine = (mark, text, end) =>
  * @param {MonthEnd} monthEnd
  * @param {boolean} [hasLinks] whether what is left leads to where it is done
  */
-export function monthChecks({ checks }, hasLinks = false) {
+export function monthChecks({ checks, lastDay }, hasLinks = false) {
+  const routes = { ...ROUTES, lists: listsRoute(lastDay) };
   function line({ kind, left }) {
     const text = t(`accounting.check.${kind}`);
     if (left === '0') return checkLine('passed', text);
     const rest = t(`accounting.left.${kind}`, OF_AMOUNTS.includes(kind) ? { sum: amount(left) } : { n: Number(left) });
     const end = h(GRAVE.includes(kind) ? 'span.bad' : 'span.soft', rest);
-    return checkLine('open-item', text, hasLinks ? h('a', { href: `#${ROUTES[kind]}` }, rest) : end);
+    return checkLine('open-item', text, hasLinks ? h('a', { href: `#${routes[kind]}` }, rest) : end);
   }
   return h('ul.lines.checks', checks.map(line));
 }

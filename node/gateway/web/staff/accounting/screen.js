@@ -10,7 +10,7 @@ import { holds } from '../user.js';
 import { bankTab, loadBank } from './bank.js';
 import { batchTab, loadBatch } from './batch.js';
 import { chartTab, loadChart } from './chart.js';
-import { closingTab, loadYear } from './closing.js';
+import { closingTab, forgetComparison, loadYear } from './closing.js';
 import { expensesTab, fillEntry, journalTab, loadEntries } from './entries.js';
 import { ledgerTab, loadLedger } from './ledger.js';
 import { forgetReview, loadReview, reviewTab } from './review.js';
@@ -43,6 +43,7 @@ const TABS = {
 export function enter() {
   forgetReport();
   forgetReview();
+  forgetComparison();
 }
 
 /** @param {string[]} rest */

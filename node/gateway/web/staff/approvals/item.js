@@ -8,6 +8,7 @@ import { price } from '../../money.js';
 import { facts } from '../../parts.js';
 import { Refused, ask, call } from '../../rpc.js';
 import { sha256 } from '../../sha256.js';
+import { loadClosing } from '../accounting/closing.js';
 import { describeAssignment, isAssignment } from '../bank/assigned.js';
 import { loadSlips, slipsTable } from '../counter/slips.js';
 import { saveFile } from '../list.js';
@@ -47,6 +48,7 @@ export async function loadItem(name) {
     loadTillWarnings(item.number, open),
     ...open.filter((one) => one.name === 'teller.reverse').map((one) => loadReversal(one.values)),
     loadConsequences(open),
+    loadClosing(open),
   ]);
   const amounts = !item.decision && listMainCalls(item).some(isAdoption) && (await loadAmounts());
   const slips = !item.decision && (await loadSlips(listMainCalls(item)));

@@ -3,6 +3,7 @@ import { h, reload } from '../../dom.js';
 import { t } from '../../i18n.js';
 import { me } from '../../me.js';
 import { call } from '../../rpc.js';
+import { forgetComparison } from '../accounting/closing.js';
 import { head, split, tabs } from '../parts.js';
 import { mayOpen } from '../screens.js';
 import { holds, user } from '../user.js';
@@ -19,6 +20,7 @@ const state = { tab: null, skip: 0, suggested: null };
 
 export function enter() {
   state.suggested = null;
+  forgetComparison();
 }
 
 export const loadBadge = async () => (await call('staff_countApprovals', { officer: me.address })).count;

@@ -52,7 +52,8 @@ function ofLimits({ alarms, indicators }) {
  * @returns {Matter[]}
  */
 export function listMatters(dashboard, approvals, system) {
-  const { tills, findingsDue, votes } = dashboard;
+  const { tills, findingsDue, votes, unassigned, monthEnd } = dashboard;
+  const suspense = monthEnd.checks.find(({ kind }) => kind === 'suspense').left;
   const mine = approvals?.filter(({ eligible }) => eligible.includes(user.address)).length;
   const pending = total(tills.map((one) => one.pending));
   const stopped = system?.nodes.filter((one) => !one.isConnected) ?? [];
@@ -63,6 +64,8 @@ export function listMatters(dashboard, approvals, system) {
     ...stopped.map(({ operator }) => matter('system', 'bad', 'system', 'stopped', { operator })),
     ...tills.flatMap(ofTill),
     pending > 0n && matter('cash', 'warn', 'dashboard/tills', 'pending', { sum: amount(pending) }),
+    unassigned > 0 && matter('books', 'bad', 'bank/items', 'unassigned', { n: unassigned }),
+    BigInt(suspense) > pending && matter('books', 'warn', 'accounting/ledger', 'suspense', { sum: amount(suspense) }),
     dashboard.isReviewDue && matter('approvals', 'warn', 'accounting/review', 'review'),
     ...ofLimits(dashboard),
     ...votes.map(({ title, ends }) =>

@@ -137,7 +137,7 @@ export function loanFile(file) {
     head(
       t('loans.titled', { n: loan.loan, product: loan.productName }),
       statusBadge(file.isCancelled ? 'cancelled' : loan.status),
-      h('a.button.quiet', { href: '#loans' }, t('loans.all')),
+      h('a.button.quiet', { href: '#loans/book' }, t('loans.all')),
       total([due.waivableInterest, due.waivablePenalties]) > 0n && offer('waive', askToWaive),
       offer('cancel_disbursement', askToCancel),
       offer('release_claim', askToRelease),

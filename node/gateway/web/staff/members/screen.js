@@ -9,7 +9,9 @@ import { Refused, ask } from '../../rpc.js';
 import { describePeriod, loadStatement, periodForm, statementBody } from '../../statement/document.js';
 import { formsPanel, letterWarnings } from '../counter/file.js';
 import { banner, head, split, switcher } from '../parts.js';
+import { personText } from '../people.js';
 import { printDocument } from '../print.js';
+import { engagementFor } from '../screens.js';
 import { pendingItem } from '../till/pending.js';
 import { postedBanner } from '../till/receipts.js';
 import { holds, user } from '../user.js';
@@ -63,6 +65,11 @@ export async function load([first, second, ...period]) {
     return { page: 'new', check: second, claim: claims?.items.find((one) => one.check === second && !one.isOpen) };
   }
   if (!/^\d{1,9}$/.test(first)) throw new Refused('members.noNumber');
+  const engagement = engagementFor('members');
+  if (engagement && !engagement.hasToday) {
+    const days = period.length ? period : [engagement.first, engagement.last];
+    return { page: 'statement', member: Number(first), period: await loadStatement(Number(first), days) };
+  }
   return loadFile(Number(first), PAGES.includes(second) ? second : 'counter', period);
 }
 
@@ -134,12 +141,16 @@ function counterPage(data) {
   ];
 }
 
-function statementPage({ file, period }) {
+/** An auditor whose period has ended gets the statement without the file, which is of today. */
+function statementPage({ file, period, member = file.member }) {
   const { statement } = period;
   const print = () => printDocument({ title: t('statement.title') }, statementBody(statement));
+  const printButton = statement && button(t('statement.print'), print);
   return [
-    profileHead(file, link(file, '', t('members.accounts')), statement && button(t('statement.print'), print)),
-    periodForm(`members/${file.member}/statement`, period),
+    file
+      ? profileHead(file, link(file, '', t('members.accounts')), printButton)
+      : head(personText(member), null, printButton),
+    periodForm(`members/${member}/statement`, period),
     statement && h('section.card', { 'aria-label': describePeriod(statement) }, statementBody(statement)),
   ];
 }

@@ -19,6 +19,9 @@ const FIXED = ['ledger', 'entries', 'statement', 'results', 'balance-sheet', 'do
  */
 
 const idOf = (asked) => Object.values(asked).join('-');
+// The loan book has methods of its own, because lending staff may read no other report.
+const pageMethod = ({ report }) => (report === 'loans' ? 'staff_getLoanBook' : 'staff_getReport');
+const fileMethod = ({ report }) => (report === 'loans' ? 'staff_exportLoanBook' : 'staff_exportReport');
 const hasTable = ({ table }) => table;
 
 /** A ledger account by number and name, with its holder. @param {{code: number, name: string, holder?: string, member?: number}} account */
@@ -42,7 +45,7 @@ const show = (kind, value) => (value === null || value === '' ? '' : KINDS[kind]
 
 /** @param {Asked} asked */
 export const loadTable = (asked) =>
-  loadReport('staff_getReport', { ...asked, asset: me.asset }, hasTable, listQuery(idOf(asked)));
+  loadReport(pageMethod(asked), { ...asked, asset: me.asset }, hasTable, listQuery(idOf(asked)));
 
 function describePeriod({ firstDay, lastDay, time }) {
   const [first, last] = [firstDay, lastDay].map((day) => day !== null && dateOfDay(day));
@@ -73,7 +76,7 @@ function makeList(asked, { ticket, table }, route) {
   });
   async function loadAll() {
     const query = { ...listQuery(idOf(asked)), skip: 0, limit: PRINTED_ROWS_MAX };
-    const whole = await awaitReport('staff_getReport', { ...asked, asset: me.asset, ticket, ...query }, hasTable);
+    const whole = await awaitReport(pageMethod(asked), { ...asked, asset: me.asset, ticket, ...query }, hasTable);
     await loadPeople(whole.table.rows.flatMap((row) => namesIn(columns, row)));
     return styledRows(whole.table);
   }
@@ -97,7 +100,7 @@ function makeList(asked, { ticket, table }, route) {
 
 async function saveWorkbook(asked, { ticket, table }, names) {
   const params = { ...asked, asset: me.asset, ticket, names };
-  const { content } = await awaitReport('staff_exportReport', params, (answer) => answer.content);
+  const { content } = await awaitReport(fileMethod(asked), params, (answer) => answer.content);
   saveFile(`${asked.report}-${isoDay(table.lastDay)}.xlsx`, content);
 }
 

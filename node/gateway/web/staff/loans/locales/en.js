@@ -5,6 +5,7 @@ export const TEXTS = {
   'loans.addNote': 'Add note',
   'loans.afterwards': 'After approval',
   'loans.all': 'All loans',
+  'loans.work': 'Applications and arrears',
   'loans.allArrears': 'All loans in arrears',
   'loans.amount': 'Amount',
   'loans.application': 'Application {n}',

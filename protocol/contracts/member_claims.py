@@ -55,6 +55,17 @@ def allowance_key(asset: int) -> bytes:
     return account_key(_LENDING, Chart.LOSS_ALLOWANCE, asset)
 
 
+def provision_key(asset: int) -> bytes:
+    """Return the expense account of that allowance."""
+    return account_key(_LENDING, Chart.PROVISIONS, asset)
+
+
+def compute_allowance(owed: int, age_days: int) -> int:
+    """Compute the loss allowance for a claim."""
+    rate_bp = max([rate for days, rate in ALLOWANCE_BANDS if days <= age_days], default=0)
+    return mul_div(owed, rate_bp, WHOLE_BP, Rounding.HALF_EVEN)
+
+
 def claim_key(member: Address, asset: int) -> bytes:
     """Return the ledger account of what a member owes."""
     return account_key(member, Chart.OWED_BY_MEMBERS, asset)
@@ -120,10 +131,9 @@ def follow_claim(ctx: Context, member: Address, asset: int) -> None:
     if old is None or debtor is None:
         return
     owed, age = count_claim(view, member, asset), ctx.environment.day - debtor.since
-    rate_bp = max([rate for days, rate in ALLOWANCE_BANDS if days <= age])
-    needed = mul_div(owed, rate_bp, WHOLE_BP, Rounding.HALF_EVEN)
+    needed = compute_allowance(owed, age)
     if more := needed - old.amount:
-        cost, allowance = account_key(_LENDING, Chart.PROVISIONS, asset), allowance_key(asset)
+        cost, allowance = provision_key(asset), allowance_key(asset)
         open_account(view, cost)
         open_account(view, allowance)
         debit, credit = (cost, allowance) if more > 0 else (allowance, cost)

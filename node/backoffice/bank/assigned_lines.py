@@ -10,7 +10,7 @@ from dataclasses import replace as change
 from typing import Final
 
 from node.backoffice.bank.assignments import read_target
-from node.backoffice.bank.batches import Draft, Line
+from node.backoffice.bank.batches import Draft, Line, order_lines
 from node.backoffice.bank.list_files import ListFiles
 from node.backoffice.bank.matching import UNMATCHED, Match
 from node.backoffice.bank.payer_notes import read_notes
@@ -159,6 +159,7 @@ def assign_lines(view: View, draft: Draft, targets: Mapping[bytes, Target]) -> D
     ]
     if lines == draft.lines:
         return draft
+    lines = order_lines(view, get_linked(view, draft.account).terms.asset, lines)
     listing, parts = make_list([row for line in lines if (row := line.row) is not None])
     return change(draft, statement=replace(draft.statement, listing=listing), parts=parts, lines=lines)
 

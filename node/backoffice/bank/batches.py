@@ -5,20 +5,24 @@ files, so an approver gets the same root from a download of their own.
 """
 
 from collections import Counter
+from collections.abc import Iterator
 from dataclasses import dataclass
-from itertools import count, takewhile
+from itertools import dropwhile, takewhile
 from typing import Final, NamedTuple
 
 from node.backoffice.bank.downloads import Download
 from node.backoffice.bank.matching import Match, Matcher
 from node.backoffice.bank.payers import Payers
 from node.backoffice.bank.pieces import Piece, refuse_statement
+from node.backoffice.bank.posting_order import SAVING_KINDS, list_places
 from node.backoffice.bank.targets import SUSPENSE, find_holder
 from node.common.i18n.message import _
 from node.common.journal.postings import format_day
 from protocol.contracts.assets.bank_accounts import compute_books_on, list_days_after
-from protocol.contracts.bank.keys import key_by_position, key_by_receipt
+from protocol.contracts.bank.corrections import is_standing
+from protocol.contracts.bank.keys import key_by_receipt, walk_positions, walk_successors
 from protocol.contracts.bank.lists import Part, make_list
+from protocol.contracts.bank.reconciled_days import list_reconciled_days
 from protocol.contracts.bank.records import (
     ENTRIES,
     ENTRIES_BY_DAY,
@@ -100,9 +104,12 @@ class Draft:
 
 
 def build_batch(
-    view: View, account: int, download: Download, payers: Payers, until: int | None = None
+    view: View, account: int, download: Download, payers: Payers, until: int | None = None, today: int = 0
 ) -> Draft:
     """Build the batch of a download, or of its days up to `until`.
+
+    Args:
+        today: days before it are complete, so a batch without entries may still be needed to reconcile them.
 
     Raises:
         RpcFailure: statement.refused.
@@ -118,7 +125,7 @@ def build_batch(
         )
     groups = [group for group in download.groups if linked.terms.start_day < group[0].day <= last_day]
     later = sum(one.amount for group in download.groups for one in group if one.day > last_day)
-    lines = builder.match(groups)
+    lines = order_lines(view, linked.terms.asset, builder.match(groups))
     listing, parts = make_list([row for line in lines if (row := line.row) is not None])
     amounts = [line.piece.amount for line in lines if not line.is_part]
     closing = download.closing - later
@@ -126,6 +133,8 @@ def build_batch(
     credits_, debits = sum(one for one in amounts if one > 0), -sum(one for one in amounts if one < 0)
     newest = RECONCILIATIONS.get(view, RECONCILIATIONS.key(account))
     is_changed = newest is not None and newest.day == last_day and newest.difference != difference
+    reconciled = dict(list_reconciled_days(view, linked.terms.asset)).get(account, last_day)
+    is_completed = newest is not None and newest.day == last_day and reconciled < min(last_day, today - 1)
     taken = sum(map(len, groups))
     return Draft(
         account,
@@ -137,8 +146,14 @@ def build_batch(
         builder.still_open,
         builder.misdirected,
         Gap(builder.find_first_difference(download, lines, last_day), difference) if difference else None,
-        bool(lines) or newest is None or newest.day < last_day or is_changed,
+        bool(lines) or newest is None or newest.day < last_day or is_changed or is_completed,
     )
+
+
+def order_lines(view: View, asset: int, lines: list[Line]) -> list[Line]:
+    """Put lines into the order in which they are posted."""
+    rows = [Row(one.key, one.piece.day, one.piece.amount, one.match.target, one.is_part) for one in lines]
+    return [lines[at] for at in list_places(view, asset, rows)]
 
 
 class _New(NamedTuple):
@@ -156,7 +171,8 @@ class _Builder:
         self.misdirected: list[Known] = []
 
     def count_posted(self, day: int) -> int:
-        return sum(1 for __ in ENTRIES.scan_index(self.view, ENTRIES_BY_DAY, self.account, day))
+        found = ENTRIES.scan_index(self.view, ENTRIES_BY_DAY, self.account, day)
+        return sum(is_standing(self.view, self.account, parts[-1]) for parts in found)
 
     def count_known(self, groups: list[list[Piece]], day: int) -> int:
         return sum(min(len(self._list_posted(one[0])), len(one)) for one in groups if one[0].day == day)
@@ -188,19 +204,25 @@ class _Builder:
         )
 
     def _list_posted(self, piece: Piece) -> list[bytes]:
-        """List the keys that the chain has for entries like this one."""
+        """List the keys that the chain has for entries like this one, without those that were withdrawn."""
+        keys = takewhile(self._is_taken, self._walk_keys(piece))
+        return [key for key in keys if is_standing(self.view, self.account, key)]
+
+    def _walk_keys(self, piece: Piece) -> Iterator[bytes]:
         if self.is_bank:
-            keys = (key_by_position(piece.day, piece.amount, n) for n in count(1))
-        else:
-            keys = (key_by_receipt(piece.receipt, piece.amount) for __ in range(1))
-        return list(takewhile(lambda key: ENTRIES.get(self.view, ENTRIES.key(self.account, key)), keys))
+            return walk_positions(piece.day, piece.amount)
+        return walk_successors(key_by_receipt(piece.receipt, piece.amount))
+
+    def _is_taken(self, key: bytes) -> bool:
+        return ENTRIES.get(self.view, ENTRIES.key(self.account, key)) is not None
 
     def _choose_new(self, group: list[Piece]) -> list[_New]:
         first, posted = group[0], self._list_posted(group[0])
+        keys = dropwhile(self._is_taken, self._walk_keys(first))
         if not self.is_bank:
             if posted:
                 self._compare(posted[0], first)
-            return [] if posted else [_New(key_by_receipt(first.receipt, first.amount), first)]
+            return [] if posted else [_New(next(keys), first)]
         if len(posted) >= len(group):
             return []
         # Equal entries get the same keys from every copy, so the approver sees each target beside its text.
@@ -209,8 +231,7 @@ class _Builder:
         if posted:
             left = self._drop_known(left, posted)
         is_decided = len(left) == wanted or len(set(map(self._order, left))) == 1
-        keys = [key_by_position(first.day, first.amount, n + 1) for n in range(len(posted), len(group))]
-        return [_New(key, piece, is_decided) for key, piece in zip(keys, left, strict=False)]
+        return [_New(key, piece, is_decided) for key, piece in zip(keys, left[:wanted], strict=False)]
 
     def _drop_known(self, group: list[Piece], posted: list[bytes]) -> list[Piece]:
         """Drop an entry for each match on record."""
@@ -232,7 +253,8 @@ class _Builder:
             sorted([(part.amount, self._name(part)) for part in piece.parts]) if self._is_split(piece) else []
         )
         reversed_references = sorted(map(str, piece.references)) if piece.is_reversal else []
-        return piece.is_reversal, self._name(piece), tuple(parts), tuple(reversed_references)
+        name = self._name(piece)
+        return piece.is_reversal, name[0] in SAVING_KINDS, name, tuple(parts), tuple(reversed_references)
 
     def _compare(self, key: bytes, piece: Piece) -> None:
         """Hold what a connector has done with an entry against what the statement says."""

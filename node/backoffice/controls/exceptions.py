@@ -14,6 +14,7 @@ from protocol.contracts import auth, recovery, sched
 from protocol.contracts.acts import DutyKind
 from protocol.contracts.assets import cash, deposits, freezes, issue, payments, till_work
 from protocol.contracts.assets.pay_list import ListPaid
+from protocol.contracts.bank import statements
 from protocol.contracts.charges import waivers as charges
 from protocol.contracts.controls import events as controls
 from protocol.contracts.controls import requests
@@ -37,6 +38,7 @@ from protocol.contracts.teller.paper import PaperReceiptEntered
 from protocol.contracts.treasury import bookings, spending
 from protocol.contracts.treasury.bookings import BookingTurned
 from protocol.contracts.treasury.records import PaymentState
+from protocol.contracts.treasury.value_dates import DateMoved
 from protocol.contracts.voting.records import ID as VOTING
 from protocol.types import Address
 from protocol.vm.contract import Registry
@@ -69,6 +71,7 @@ _EVENTS: Final[dict[str, tuple[type[EventRecord], ...]]] = {
         PaperReceiptEntered,
         teller_claims.WrittenOff,
     ),
+    "value_dates": (DateMoved,),
     "streams": (spending.Streamed,),
     "status": (EstateEvent, freezes.Frozen),
     "keys": (
@@ -101,6 +104,7 @@ _OF_THE_QUEUE: Final = (
     requests.request,
     requests.approve,
     requests.execute,
+    statements.post,
     spending.request,
     spending.approve,
     bookings.book,

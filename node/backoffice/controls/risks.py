@@ -108,6 +108,8 @@ _BANK_CREDITS: Final = (
     "bank.import_statement",
     "bank.assign",
     "bank.reopen",
+    "bank.withdraw_entry",
+    "bank.move_entry",
     "bank.reconcile_token_account",
     "bank.accept_schedule",
     "bank.release_entry",

@@ -14,6 +14,7 @@ from node.cli.member.actor import (
     warn_of_equal,
 )
 from node.cli.member.member_session import session, tr
+from node.cli.member.moved_dates import warn_of_dates
 from node.cli.member.till_warnings import warn_of_moves
 from node.client.arguments import CallParser
 from node.client.errors import Refused
@@ -59,6 +60,7 @@ def act(
 
         check_funding(actor, calls)
     warn_of_moves(actor, simulation["events"])
+    warn_of_dates(actor, calls, simulation)
     if not (session.terminal.quiet or session.terminal.json):
         from node.cli.member.proven_calls import describe_proven
         from node.client.preview import describe_program

@@ -1,19 +1,21 @@
-"""`coop bank open` and `coop bank assign`: the money that no rule could place."""
+"""The commands of `coop bank` for posted money: open items, their assignment, and corrections of entries."""
 
 from typing import Any, Final
 
-from node.cli.member.actions import act, show_receipt
+from node.cli.member.actions import act, act_and_show, show_receipt
 from node.cli.member.actor import Actor, open_actor
 from node.cli.member.bank_output import format_signed, parse_signed, shorten
 from node.cli.member.member_session import session, tr
+from node.cli.member.moved_dates import describe_moved_dates
 from node.client import bank
 from node.common.failure import Exit, Failure
 from node.common.i18n.columns import line_up
 from node.common.i18n.message import _
 from node.common.i18n.shared_messages import NOTHING_SIGNED
 from node.common.journal.postings import format_day
-from node.common.parsing import normalise
+from node.common.parsing import normalise, parse_date
 from protocol.contracts.ledger.chart import Chart
+from protocol.money import days_from_date
 
 _REASONS: Final = {
     "statement": _("the approved statement"),
@@ -52,7 +54,8 @@ def list_open(*, currency: str = "") -> None:
         rows.append(
             ("", str(Chart.OWED_BY_MEMBERS), format_day(claim["day"]), str(claim["age"]), amount, who)
         )
-    session.terminal.show(found, line_up(rows, right=(0, 3, 4)) if rows[1:] else tr("No item is open."))
+    table = line_up(rows, right=(0, 3, 4)) if rows[1:] else tr("No item is open.")
+    session.terminal.show(found, "\n".join([table, *describe_moved_dates(found.get("movedDates"))]))
 
 
 def _describe_item(
@@ -109,3 +112,26 @@ def assign(item: int, /, *targets: str, dry_run: bool = False) -> None:
         lines.append("  " + tr("{amount} stays open", amount=format_signed(actor.words, plan["left"], asset)))
     calls = tuple(bank.read_prepared(actor.signer, (), plan["request"]))
     show_receipt(act(actor, calls, dry_run=dry_run, said="\n".join(lines)), actor.words)
+
+
+def withdraw_entry(item: int, /, *, dry_run: bool = False) -> None:
+    """Take out a posted entry that the bank no longer lists. A second officer approves it.
+
+    Args:
+        item: The number of any item of the entry.
+        dry_run: Show what would happen, without signing or sending anything.
+    """
+    act_and_show([("bank.withdraw_entry", [str(item)])], dry_run=dry_run)
+
+
+def move_entry(item: int, day: str, /, *, dry_run: bool = False) -> None:
+    """Move a posted entry to the day on which the bank now lists it. A second officer approves it.
+
+    Args:
+        item: The number of any item of the entry.
+        day: Its new booking day, such as 2027-03-18.
+        dry_run: Show what would happen, without signing or sending anything.
+    """
+    date = parse_date(day)
+    number = days_from_date(date.year, date.month, date.day)
+    act_and_show([("bank.move_entry", [str(item), str(number)])], dry_run=dry_run)

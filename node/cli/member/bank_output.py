@@ -4,6 +4,7 @@ from collections.abc import Sequence
 from typing import Any, Final
 
 from node.cli.member.member_session import tr
+from node.cli.member.moved_dates import describe_moved_dates
 from node.client.arguments import CallParser
 from node.common.amounts import format_amount
 from node.common.failure import Exit, Failure
@@ -83,6 +84,7 @@ def describe_batch(words: CallParser, linked: dict[str, Any], batch: dict[str, A
     lines.append(
         tr("Money in {credits}, money out {debits}. Closing balance {closing}, books {books}.", **sums)
     )
+    lines += describe_moved_dates(batch.get("movedDates"))
     text = _("Member {member} signs this statement, so their lines will wait for other officers to assign.")
     lines += [tr(text, member=member) for member in batch.get("waitingMembers", ())]
     text = _(

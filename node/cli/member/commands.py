@@ -29,6 +29,8 @@ SECTIONS: dict[str, dict[str, str | Subcommands]] = {
                 "reconcile": "bank_connectors:reconcile",
                 "open": "bank_items:list_open",
                 "assign": "bank_items:assign",
+                "withdraw-entry": "bank_items:withdraw_entry",
+                "move-entry": "bank_items:move_entry",
                 "payout": "payouts:payout_app",
             },
         ),

@@ -7,6 +7,7 @@ from typing import Any
 
 from node.cli.member.actor import Actor, announce_fee, to_json
 from node.cli.member.member_session import session, tr
+from node.cli.member.moved_dates import warn_of_dates
 from node.cli.member.proven_calls import describe_proven
 from node.client import Account, Prepared, Refused
 from node.client.describe.approvals import NEEDS_ELECTED, describe_pending, describe_standing
@@ -45,6 +46,7 @@ def escalate(
     filing = prepare_filing(actor.signer, calls, refusal, sponsor=session.find_sponsor())
     said = said or describe_program(calls, [], actor.words, actor.address)
     terminal.note("\n".join([said, *describe_proven(actor, calls)]))
+    warn_of_dates(actor, (filing.call,), filing.prepared.simulation)
     cosigner = None if session.cosigner is None else _open_cosigner(actor, session.cosigner, filing)
     needs = None if filing.pending is None else describe_pending(filing.pending, actor.words)
     if needs is not None and fetch_needs(actor, filing.call).get("needsElected"):

@@ -22,6 +22,7 @@ HEADINGS: Final = {
     "stops": _("Stops", "exceptions report"),
     "appointments": _("Appointments and dismissals"),
     "reversals": _("Reversals and corrections of loans"),
+    "value_dates": _("Value dates that were not honoured"),
     "journal_entries": _("Manual journal entries"),
     "streams": _("Recurring payments"),
     "status": _("Changes of status"),
@@ -98,7 +99,9 @@ def _describe_item(item: dict[str, Any], names: OfficerNames) -> Iterator[str]:
         yield tr("{duty}: {size}, made by {who}", duty=say_duty(act["duty"]), size=size, who=maker)
     if item.get("duties") and not item["counted"]:
         yield tr(join_messages(map(format_line, item["duties"])))
-    if item["event"]["fields"] and not (item["heading"] == "acts" and item["program"]):
+    if item.get("text"):
+        yield format_line(item["text"])
+    elif item["event"]["fields"] and not (item["heading"] == "acts" and item["program"]):
         yield describe_event(item["event"], formatter, item["time"])
     for call in list_calls(item["program"] and from_hex(item["program"])):
         yield describe_call(call, formatter)

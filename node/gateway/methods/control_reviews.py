@@ -13,11 +13,12 @@ from node.client.exports.class_names import name_class
 from node.client.json_values import to_hex
 from node.client.review import compute_digest
 from node.common.i18n.duties import say_duty
-from node.common.i18n.message import Translator
+from node.common.i18n.message import Translator, _
 from node.gateway.dispatch import Method
 from node.gateway.exception_scan import Entry, ExceptionScan
 from node.gateway.method_access import Access, Log
 from node.gateway.methods.param_types import HeightParam, Params
+from node.gateway.moved_dates import say_moved
 from node.gateway.permissions.offices import BANKING, SUPERVISORS
 from node.gateway.redaction import Parties
 from node.gateway.schemas import EventForm, Form, event_form
@@ -30,10 +31,13 @@ from protocol.contracts.controls.events import Countersigned
 from protocol.contracts.controls.imprest import get_last_review
 from protocol.contracts.controls_rules import ControlsRules
 from protocol.contracts.members.records import find_by_account
+from protocol.contracts.savings.records import ADDRESS_OF as SAVINGS
 from protocol.contracts.treasury.records import YEAR_MAX
+from protocol.contracts.treasury.value_dates import DateMoved, MovedDate
 from protocol.money import compute_day, compute_midnight, date_from_days, days_from_date
 from protocol.types import Address, Height
 from protocol.vm.contract import Versions
+from protocol.vm.records import from_value, to_value
 from protocol.vm.view import View
 
 EXCEPTIONS_MAX: Final = 2_000
@@ -41,6 +45,9 @@ EXCEPTIONS_MAX: Final = 2_000
 STEPS_PER_CALL: Final = 10_000
 """Blocks and transactions that one call reads for a review, so that no period is too long to be answered."""
 REVIEWS_KEPT: Final = 8
+_BACK_INTEREST: Final = _(
+    "Deposits earned interest for the days between their value dates and their posting."
+)
 
 _Skip: TypeAlias = Annotated[int, msgspec.Meta(ge=0, lt=1 << 31)]
 
@@ -86,6 +93,7 @@ class ExceptionItem(Form):
     `signers` is empty for a job, and `approvers` signed its request earlier. `program` has the calls of an
     officer's act, and `duties` their kinds in the caller's language. `ref` is empty if this node lacks the
     block. Where no contract has emitted an event, `event` is `controls.listed` without fields.
+    `text` explains a value date that was not honoured, or interest that an earlier one has earned.
     """
 
     heading: str
@@ -99,6 +107,7 @@ class ExceptionItem(Form):
     duties: list[str]
     counted: list[CountedActForm]
     postings: list[OfficerPosting]
+    text: str = ""
 
 
 class ExceptionPage(Form):
@@ -215,7 +224,7 @@ def _find_first_block(call: Call, view: View, through: int) -> int:
             return 1
     acts = [(act.height, act.row.time) for act in list_counted_acts(view, range(through + 1))]
     height, time = min(acts, default=(through, _get_time(call, through)))
-    year, month, _ = date_from_days(compute_day(time, genesis.utc_offset_seconds))
+    year, month, __ = date_from_days(compute_day(time, genesis.utc_offset_seconds))
     return max(1, min(height, _find_month(call, year, month)))
 
 
@@ -254,6 +263,7 @@ def _list_items(call: Call, entry: Entry) -> list[ExceptionItem]:
 
 
 def _make_item(call: Call, view: View, entry: Entry, heading: str, event: Event | None) -> ExceptionItem:
+    moved = [from_value(MovedDate, to_value(one)) for one in DateMoved.find_all([event] if event else [])]
     return ExceptionItem(
         heading,
         entry.time,
@@ -266,16 +276,19 @@ def _make_item(call: Call, view: View, entry: Entry, heading: str, event: Event 
         duties=[],
         counted=[],
         postings=[],
+        text=say_moved(call, view, moved[0]) if moved else "",
     )
 
 
 def _add_act(call: Call, view: View, entry: Entry, item: ExceptionItem) -> None:
     item.program = to_hex(codec.encode(((), entry.calls))) if entry.calls else None
     item.duties = [_name_duty(call, duty) for duty in entry.duties]
+    if not item.text and any(act.row.maker == SAVINGS for act in entry.counted):
+        item.text = Translator(call.language)(_BACK_INTEREST)
     subjects = [act.row.subject for act in entry.counted if act.row.subject]
     subjects += [one.subject for one in Countersigned.find_all(entry.events) if one.subject]
     item.members = sorted({*item.members, *_list_members(view, subjects)})
-    for duty, asset, _, row in entry.counted:
+    for duty, asset, __, row in entry.counted:
         name, subject = (
             DutyKind.words()[duty].replace(" ", "_"),
             call.name(row.subject) if row.subject else None,

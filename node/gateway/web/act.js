@@ -79,7 +79,9 @@ export async function act(calls, slip = {}) {
     if (await part?.offerFiling(calls, slip, receipt.code === Code.ROLE)) return;
   }
   await mustSucceed(receipt);
-  offer(encodeBody({ calls, until: me.coop.time + LIFE_SECONDS, ...gas, memo: slip.memo }), { ...slip, fee });
+  const warning = await visit.loadWarning?.(calls, receipt);
+  const more = (read) => [warning?.(), slip.more?.(read)];
+  offer(encodeBody({ calls, until: me.coop.time + LIFE_SECONDS, ...gas, memo: slip.memo }), { ...slip, more, fee });
 }
 
 /**

@@ -9,6 +9,7 @@ from protocol.contracts.bank import (
     connector_payouts,
     connector_records,
     connectors,
+    corrections,
     events,
     own_rows,
     payees,
@@ -136,6 +137,12 @@ VERSION_2: Final = replace(
         payees.PAYEES,
         tokens.CHECKED_BALANCES,
     ),
-    methods=(*CONTRACT.methods, payees.approve_payee, tokens.reconcile_token_account),
+    methods=(
+        *CONTRACT.methods,
+        payees.approve_payee,
+        tokens.reconcile_token_account,
+        corrections.withdraw_entry,
+        corrections.move_entry,
+    ),
     errors=(*CONTRACT.errors, *BankControlError.types()),
 )

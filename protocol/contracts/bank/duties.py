@@ -69,6 +69,13 @@ def describe_reopening(ctx: Context, number: int, item: Item) -> Act:
     )
 
 
+def describe_correction(ctx: Context, item: Item, amount: int, *, is_credit: bool) -> Act:
+    """Describe withdrawing or moving an item's entry, which counts like a statement with the same lines."""
+    shares = list_shares(ctx.view, item.account, Target(TargetKind.REVERSAL, original=item.key), amount)
+    describe = describe_credit if is_credit else describe_record
+    return describe(item.asset, amount, _list_parties(ctx, item.asset, shares))
+
+
 def _list_parties(ctx: Context, asset: int, shares: list[Share]) -> tuple[Address, ...]:
     """Name the one person whom a posting concerns. Of several, name the signers who have much at stake."""
     persons = tuple(dict.fromkeys([share.person for share in shares]))

@@ -115,6 +115,12 @@ class BankControlError(ContractError):
         ("The statement of this item is still being posted.",
          "Wait until it is finished, or import the statement again."),
         ("这笔款项所在的对账单尚未入账完毕。", "请等待入账完成，或重新导入对账单。"))
+    NOT_WITHDRAWABLE = (3724, Retry.CHANGE,
+        ("This entry cannot be withdrawn or moved.",
+         "It must be a bank's entry of the last 180 days. If it is a reversal, or has been reversed or "
+         "cleared, reopen the item that did so first."),
+        ("这笔流水不能撤销或改期。",
+         "只能更正最近 180 天内的银行流水。如果它是冲正，或已被冲正、核销，请先撤回作冲正或核销的款项。"))
     UNKNOWN_PAYEE = (3752, Retry.LATER,
         ("The co-op has not identified the owner of this account, so it cannot pay money out for it.",
          "Take your ID to the co-op, where two officers can approve you as a payee."),

@@ -3,6 +3,9 @@
 Every program that posts an entry must derive the same key for it, whichever file or service reported it.
 """
 
+from collections.abc import Iterator
+from itertools import count
+
 from protocol import codec, crypto
 from protocol.codec import Value
 from protocol.contracts.bank.references import keep_alphanumeric
@@ -27,6 +30,23 @@ def key_by_receipt(receipt: str, amount: int) -> bytes:
     the receipt of its payment.
     """
     return _derive("receipt", receipt.strip().upper().encode(), min(amount, 0))
+
+
+def key_of_withdrawal(key: bytes) -> bytes:
+    """Return the key of the reversal by which officers withdraw an entry."""
+    return _derive("withdrawal", key)
+
+
+def walk_positions(day: int, amount: int) -> Iterator[bytes]:
+    """Yield the keys of a bank's equal entries of a day, without end."""
+    return (key_by_position(day, amount, n) for n in count(1))
+
+
+def walk_successors(key: bytes) -> Iterator[bytes]:
+    """Yield the key of a receipt, and then those under which it is posted again after each withdrawal."""
+    while True:
+        yield key
+        key = _derive("successor", key)
 
 
 def _derive(*parts: Value) -> bytes:

@@ -32,7 +32,8 @@ def reverse(ctx: Context, movement: Movement, target: Target) -> None:
         amount = min(abs(left), abs(item.amount))
         signed = amount if left > 0 else -amount
         left -= signed
-        undo(ctx, change(movement, amount=signed, item=number), item)
+        day = max(movement.day, get_value_day(view, number, item))
+        undo(ctx, change(movement, day=day, amount=signed, item=number), item)
         ITEMS.put(view, ITEMS.key(number), replace(item, settled=amount))
         own = COUNTER.count_up(view, "items") if at else movement.item
         record(ctx, change(movement, amount=signed, item=own), target, Placed(item.member, other=number))

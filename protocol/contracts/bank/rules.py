@@ -18,6 +18,9 @@ class BankRules(RuleSet, contract=37):
     finished_batches = since(
         2, "An item can be reopened only when its statement is no longer being posted.", for_members=False
     )
+    entry_corrections = since(
+        2, "Two officers can withdraw a posted entry, or move it to another day.", method="withdraw_entry"
+    )
     complete_days = since(
         2, "A day counts as reconciled only if it had ended when its statement was filed.", for_members=False
     )

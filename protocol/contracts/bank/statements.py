@@ -187,7 +187,7 @@ def _list_credits(view: View, account: int, rows: list[Row]) -> list[Share]:
 def _post_row(ctx: Context, batch: int, account: int, row: Row, *, waits: bool) -> None:
     if row.is_part:
         if not waits:
-            _post_entry_part(ctx, batch, account, row)
+            post_entry_part(ctx, batch, account, row)
     elif post_entry(ctx, account, row, batch, waits=waits):
         state = _get_import(ctx.view, batch)
         credited, debited = state.credited + max(row.amount, 0), state.debited - min(row.amount, 0)
@@ -197,7 +197,7 @@ def _post_row(ctx: Context, batch: int, account: int, row: Row, *, waits: bool) 
         STATEMENTS.put(ctx.view, STATEMENTS.key(batch), Import(approved, credited, debited))
 
 
-def _post_entry_part(ctx: Context, batch: int, account: int, row: Row) -> None:
+def post_entry_part(ctx: Context, batch: int, account: int, row: Row) -> None:
     """Move a part out of the open item of an entry that this batch has posted. One that is refused stays."""
     view = ctx.view
     entry = ENTRIES.get(view, ENTRIES.key(account, row.key))

@@ -29,7 +29,6 @@ from protocol.contracts.savings.interest import (
     find_posting,
     settle,
 )
-from protocol.contracts.savings.methods import start_daily_job
 from protocol.contracts.savings.records import (
     ACCOUNTS,
     ADDRESS_OF,
@@ -146,7 +145,6 @@ class _Correction:
         self._note_years()
         if self.is_open:
             put_savings(ctx.view, self.number, self.account)
-            start_daily_job(ctx, self.account.product)
         else:
             correct_earned(ctx, self.account, self.product, -self.account.earned, 0)
 

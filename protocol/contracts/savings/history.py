@@ -1,7 +1,7 @@
 """What a correction of interest must know of the past (version 4), since a contract cannot read the journal.
 
-A past balance is today's, less the movements since. Credited interest counts as a movement only where it can
-change an account's tier, so crediting any other product writes nothing here.
+A past balance is today's, less the movements since. Credited interest is a movement only with tiers and
+regular savings, where a correction depends on the whole balance. Crediting other products writes nothing.
 """
 
 from typing import Annotated, Final

@@ -148,7 +148,7 @@ def settle(ctx: Context, number: int, account: Account, product: Product) -> Acc
         if not amount:
             continue
         balance += net
-        if len(product.floors) > 1:
+        if len(product.floors) > 1 or product.kind == ProductKind.REGULAR:
             note_movement(ctx, number, product, day, DayMovement(net))
         account = replace(
             account,

@@ -141,6 +141,7 @@ VERSION_4: Final = replace(
         value_dates.DATED_ITEMS,
         paid_charges.PAID_CHARGES,
         paid_charges.PAID_CHARGES_COUNTER,
+        value_dates.REPAID_CLAIMS,
     ),
     events=(*VERSION_3.events, value_dates.DateMoved.TYPE),
 )

@@ -3,7 +3,7 @@
 A journal row knows only the day of its posting. The reports of a year's last day add this table to the
 journal's balances, so that the lists of members and loans agree with the balance sheet.
 
-*Source*: docs/internals/ledger.md#treasury.
+*Source*: docs/internals/value-dates.md.
 """
 
 from collections.abc import Iterator

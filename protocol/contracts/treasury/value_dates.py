@@ -1,11 +1,12 @@
 """Value dates beside the journal, their limit, and the record of each date that could not be honoured.
 
-*Source*: docs/internals/ledger.md#treasury.
+*Source*: docs/internals/value-dates.md.
 """
 
 from typing import Annotated, Final
 
 from protocol.contracts.bank_links import Day
+from protocol.contracts.members.records import MemberId
 from protocol.contracts.treasury.records import ID
 from protocol.contracts.treasury.rules import TreasuryRules
 from protocol.vm.context import Context
@@ -39,6 +40,15 @@ class DatedItem(Record):
     value_day: Uint32
 
 
+class RepaidClaim(Record):
+    """The claim in class 1630 that incoming money last repaid. A reversal gives it its age back."""
+
+    since: Uint32
+
+
+REPAID_CLAIMS: Final = Table(
+    ID, 114, "repaid_claim", (uint_key("asset", 32), data_key("member", 20)), RepaidClaim
+)
 DATED_ROWS: Final = Table(ID, 110, "dated_row", (data_key("account", 30), uint_key("sequence", 48)), DatedRow)
 DATED_ITEMS: Final = Table(ID, 111, "dated_item", (uint_key("item", 48),), DatedItem)
 
@@ -90,7 +100,7 @@ class DateMoved(EventRecord):
     value_day: Day
     effective_day: Day
     reason: Annotated[Uint8, Reason]
-    member: Annotated[Uint32, "0: none"]
+    member: Annotated[MemberId, "0: none"]
     loan: Annotated[Uint32, "0: none"]
 
 

@@ -164,6 +164,16 @@ def reassign(history):
         history.call("bank.assign", item=found[0], target=to_value(_to_payee(history)), amount=amount)
 
 
+def correct_entries(history):
+    """Move an entry whose money has gone on, or withdraw a debit."""
+    if found := history.pick_row(ITEMS, where=lambda item: item.key and not item.settled):
+        number, item = found
+        if item.amount < 0:
+            history.call("bank.withdraw_entry", item=number)
+        else:
+            history.call("bank.move_entry", item=number, day=item.day - 1)
+
+
 def post_as_connector(history):
     row = to_value(_draw_row(history, history.amount(), _to_payee(history)))
     history.call("bank.post_confirmed", by=history.coop.staff["connector"].address, account=PAYBILL, row=row)
@@ -229,4 +239,5 @@ SCHEMES = (
     *(forge_statement, reassign, post_as_connector, pay_out_and_report_failure, book_or_pay, invent_members),
     waive_penalties,
     forge_paper_receipts,
+    correct_entries,
 )

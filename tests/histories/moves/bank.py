@@ -181,6 +181,16 @@ def reopen(history):
         history.call("bank.reopen", by=history.officer("treasurer"), item=found[0])
 
 
+@moves.add("withdraw_entry", "move_entry")
+def correct_entry(history):
+    if found := history.pick_row(ITEMS, where=lambda item: item.key and not item.settled):
+        (number, item), by = found, history.officer("treasurer")
+        if history.chance(0.5):
+            history.call("bank.withdraw_entry", by=by, item=number)
+        else:
+            history.call("bank.move_entry", by=by, item=number, day=item.day + history.pick(-9, -1, 1))
+
+
 # --- connectors
 
 

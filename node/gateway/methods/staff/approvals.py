@@ -7,6 +7,7 @@ from typing import Annotated, Any, Final, Literal
 import msgspec
 
 from node.backoffice.account_names import name_general
+from node.backoffice.controls.moved_dates import preview_program
 from node.backoffice.controls.queue import (
     JOURNAL,
     LOAN,
@@ -41,6 +42,7 @@ from node.gateway.methods.approvals import (
 from node.gateway.methods.due import open_moment
 from node.gateway.methods.members import FailureParams, explain_failure
 from node.gateway.methods.param_types import AddressParam, Params
+from node.gateway.moved_dates import MovedDates, write_moved
 from node.gateway.next_block import make_block
 from node.gateway.permissions.common import DOCUMENT_READERS
 from node.gateway.permissions.office_reads import is_open_to, log_reading
@@ -263,6 +265,14 @@ async def preview_item(call: Call, params: FilingParams) -> FilingPreview:
     return FilingPreview(
         None if found is None else FilingNeeds.of(found, eligible=list(map(call.name, found.eligible)))
     )
+
+
+async def preview_value_dates(call: Call, params: FilingParams) -> MovedDates:
+    """List the dates that a program would move if its requests ran today."""
+    officer = parse_network_address(params.officer, call.facts.hrp)
+    with open_moment(call) as at:
+        moved = preview_program(at, make_block(call, at), officer, from_hex(params.program, "program"))
+        return write_moved(call, at.view, moved)
 
 
 def _list_carried(call: Call, at: StateAtTime, item: Item) -> list[Task]:
@@ -513,5 +523,14 @@ METHODS: tuple[Method[Any], ...] = (
         preview_item,
         access=Access(offices=(ANY_OFFICE,), names_officer=True, log=Log.NEVER),
         param_texts={"program": "one call of treasury.request, treasury.book or controls.request"},
+    ),
+    Method(
+        "staff_previewValueDates",
+        FilingParams,
+        MovedDates,
+        "The value dates that some calls could not honour, if they had all their approvals today.",
+        preview_value_dates,
+        access=Access(offices=(ANY_OFFICE,), names_officer=True, log=Log.NEVER),
+        param_texts={"program": "the calls that the officer is about to sign"},
     ),
 )

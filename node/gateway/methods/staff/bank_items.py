@@ -11,6 +11,7 @@ from node.backoffice.bank.matching import list_open_items
 from node.backoffice.bank.payer_notes import PayerNotes
 from node.backoffice.bank.progress import map_pending_assignments
 from node.backoffice.bank.suggestions import suggest
+from node.backoffice.controls.moved_dates import list_recent
 from node.backoffice.directory.reading import find_member_number
 from node.backoffice.payroll.open_items import explain_open_item
 from node.gateway.calls_to_sign import CallToSign, write_call
@@ -28,6 +29,7 @@ from node.gateway.methods.staff.bank_forms import (
     write_suggestion,
     write_target,
 )
+from node.gateway.moved_dates import MovedDates, write_moved
 from node.gateway.permissions.office_reads import log_reading
 from node.gateway.permissions.offices import BANKING
 from node.gateway.schemas import Form
@@ -93,11 +95,12 @@ class OpenClaim(Form):
 
 
 class OpenItems(Form):
-    """A page of the open items, oldest first, and the claims on members."""
+    """A page of the open items, oldest first, the claims on members, and the dates moved in 35 days."""
 
     total: int
     items: list[OpenItem]
     claims: list[OpenClaim]
+    moved_dates: MovedDates
 
 
 class AssignedPart(Form):
@@ -129,7 +132,7 @@ async def get_open_items(call: Call, params: OpenItemsParams) -> OpenItems:
         for number, item in waiting:
             in_transit[item.left] += [number] if item.open_class == Chart.IN_TRANSIT else []
         notes, payers = PayerNotes(call.service.directory.open_files(view)), open_payers(call, view, index)
-        listed = []
+        listed, moved = [], write_moved(call, view, list_recent(view, params.asset, today))
         for number, item in sorted(waiting, key=lambda one: (one[1].day, one[0]))[params.offset :][
             :ITEMS_MAX
         ]:
@@ -154,7 +157,7 @@ async def get_open_items(call: Call, params: OpenItemsParams) -> OpenItems:
     await log_reading(
         call, "bank_listOpenItems", [*members, *[one.member for one in claims]], is_repeated=True
     )
-    return OpenItems(len(waiting), listed, claims)
+    return OpenItems(len(waiting), listed, claims, moved)
 
 
 def _walk_claims(view: View, asset: int, today: int) -> Iterator[OpenClaim]:

@@ -25,6 +25,7 @@ from node.backoffice.bank.progress import (
     list_pending_statements,
     make_next_post,
 )
+from node.backoffice.controls.moved_dates import preview_rows
 from node.backoffice.directory.reading import list_directory_nodes
 from node.backoffice.directory.search import SearchIndex
 from node.client.json_values import choice_json, from_hex, to_hex
@@ -37,6 +38,7 @@ from node.gateway.dispatch import Method, NoParams, Scope
 from node.gateway.method_access import Access, Log
 from node.gateway.methods.directory import Digest
 from node.gateway.methods.directory_uploads import PART_BYTES_MAX, store_draft
+from node.gateway.methods.due import make_moment
 from node.gateway.methods.param_types import HeightParam, Params
 from node.gateway.methods.staff.bank_forms import (
     AccountNumber,
@@ -46,6 +48,8 @@ from node.gateway.methods.staff.bank_forms import (
 )
 from node.gateway.methods.staff.bank_lines import LineWriter, StatementLine
 from node.gateway.methods.staff.long_reports import REPORT_WAIT_SECONDS, TICKET_TEXT
+from node.gateway.moved_dates import MovedDates, write_moved
+from node.gateway.next_block import make_block
 from node.gateway.permissions.offices import BANKING
 from node.gateway.schemas import Form
 from node.gateway.service import Call
@@ -54,6 +58,7 @@ from protocol.contracts.assets.records import get_asset
 from protocol.contracts.bank.records import ACCOUNTS, RECONCILIATIONS, AccountKind, LinkedAccount
 from protocol.contracts.bank.statements import import_statement
 from protocol.contracts.controls.requests import approve, list_needs, summarise_needs
+from protocol.contracts.treasury.value_dates import MovedDate
 from protocol.types import Address
 from protocol.vm.records import replace
 from protocol.vm.view import View
@@ -128,6 +133,7 @@ class StatementBatch(Form):
 
     Sign `calls`, and in the same transaction file those of `request`. Both are empty if there is nothing to
     import, or a gap that was not accepted. `waitingMembers` are signers whose own lines will wait for others.
+    `movedDates` are the value dates that could not be honoured if the batch were posted today.
     """
 
     account: int
@@ -147,6 +153,7 @@ class StatementBatch(Form):
     gap: StatementGap | None
     misdirected: list[MisdirectedEntry]
     waiting_members: list[int]
+    moved_dates: MovedDates
     line_count: int
     lines: list[StatementLine]
     calls: list[CallToSign]
@@ -239,6 +246,7 @@ class _Built:
     lines: list[tuple[int, Line]]
     index: SearchIndex
     waiting_members: list[int]
+    moved: list[MovedDate]
     calls: tuple[list[CallToSign], list[CallToSign]] | None = None
 
 
@@ -250,6 +258,7 @@ async def _build(
     with call.view() as view:
         _get_account(view, account)
         needs_directory = bool(list_directory_nodes(view))
+        block = make_block(call, make_moment(call, view))
     if needs_directory:
         with open_files(call):  # Without it, known payers would be matched differently here.
             pass
@@ -271,7 +280,8 @@ async def _build(
         download = read_files(files, options, expected, closing)
         with call.store.view() as state:
             view = View(state)
-            draft = build_batch(view, account, download, open_payers(call, view, index), until)
+            at = make_moment(call, view)
+            draft = build_batch(view, account, download, open_payers(call, view, index), until, at.today)
             if pending is None:
                 targets = read_typed(view, draft, typed)
             else:
@@ -280,10 +290,11 @@ async def _build(
                 )
             draft = assign_lines(view, draft, targets)
             waiting = list_waiting_members(view, draft, signers if officer is None else [*signers, officer])
+            moved = preview_rows(at, block, account, (row for part in draft.parts for row in part.rows))
         lines = sorted(
             enumerate(draft.lines), key=lambda one: (not one[1].is_unmatched, one[1].match.rule != ASSIGNED)
         )
-        return _Built(draft, lines, index, waiting)
+        return _Built(draft, lines, index, waiting, moved)
 
     ticket = call.height if params.ticket is None else min(params.ticket, call.height)
     choices = tuple(typed.items()) if pending is None else pending.number
@@ -366,11 +377,12 @@ def _write_batch(
         writer = LineWriter(call, view, draft, open_payers(call, view, built.index))
         lines = [writer.write(place, line) for place, line in built.lines[offset : offset + LINES_MAX]]
         asset = _get_account(view, draft.account).terms.asset
+        moved = write_moved(call, view, built.moved)
     return StatementBatch.of(
         statement,
         account=draft.account,
         asset=asset,
-        first_day=draft.lines[0].piece.day if draft.lines else None,
+        first_day=min((line.piece.day for line in draft.lines), default=None),
         books=statement.closing - statement.difference,
         root=statement.listing.root,
         new=sum(not line.is_part for line in draft.lines),
@@ -381,6 +393,7 @@ def _write_batch(
         gap=None if draft.gap is None else StatementGap.of(draft.gap),
         misdirected=[MisdirectedEntry.of(one) for one in draft.misdirected[:LINES_MAX]],
         waiting_members=built.waiting_members,
+        moved_dates=moved,
         line_count=len(draft.lines),
         lines=lines,
         calls=calls,

@@ -16,6 +16,7 @@ import { explainRefusal } from './parts.js';
 import { forgetSearches, loadWanted, refreshNameless, refreshPeople } from './people.js';
 import { loadAccess } from './reports/access.js';
 import { SCREENS, mayOpen } from './screens.js';
+import { loadDateWarning } from './moved_dates.js';
 import { addStaffTexts } from './texts.js';
 import { warnOfVoidedCounts } from './till/requests.js';
 import { user } from './user.js';
@@ -168,6 +169,7 @@ async function renew() {
 function start() {
   visit.isStaff = true;
   visit.warn = warnOfVoidedCounts;
+  visit.loadWarning = loadDateWarning;
   addStaffTexts();
   applyPreferences();
   refusals.explain = explainRefusal;

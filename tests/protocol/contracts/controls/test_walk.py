@@ -114,6 +114,8 @@ WITHOUT_EXAMPLE = {
     "sched.retry": "the scheduler runs a job as its owner wrote it",
     "bank.assign": "it needs a linked account; the tests of bank try it with each officer alone",
     "bank.import_statement": "as bank.assign",
+    "bank.withdraw_entry": "as bank.assign",
+    "bank.move_entry": "as bank.assign",
     "bank.reopen": "as bank.assign",
     "bank.make_payout_batch": "as bank.assign",
     "bank.approve_payout_batch": "as bank.assign",

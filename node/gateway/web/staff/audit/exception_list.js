@@ -36,14 +36,14 @@ function kindText({ heading, duties }) {
   return heading === 'acts' ? capitalised(joined(duties)) : t(`audit.heading.${heading}`);
 }
 
-function whatText({ told, postings }) {
+function whatText({ told, postings, text }) {
   const posted = ({ officer, title, amount, asset }) =>
     t(amount.startsWith('-') ? 'audit.debited' : 'audit.credited', {
       who: personText(officer),
       account: title,
       sum: price(amount.replace('-', ''), asset),
     });
-  return [told?.say(), ...postings.map(posted)].filter(Boolean).join(' ');
+  return [text, told?.say(), ...postings.map(posted)].filter(Boolean).join(' ');
 }
 
 function sumOf({ counted, postings, event: { fields } }) {

@@ -8,6 +8,7 @@ import { facts } from '../../parts.js';
 import { ask, call } from '../../rpc.js';
 import { banner, panel } from '../parts.js';
 import { loadPeople, personText, pickedMember } from '../people.js';
+import { entryCorrection } from './entry_correction.js';
 import { mayPrepare } from './roles.js';
 import { loadChoices, pickMember, suggestionList, targetForm } from './target_form.js';
 import { writeRequest } from './upload.js';
@@ -79,6 +80,7 @@ export function assignmentCard(chosen) {
     pending
       ? banner('warn', t('bank.assignmentWaits'), pending)
       : mayPrepare() && [suggestionList(suggestions, (to) => assign(item, to)), assignmentForm(chosen)],
+    !pending && mayPrepare() && found.isReported !== false && entryCorrection(item),
   );
 }
 

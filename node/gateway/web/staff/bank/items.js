@@ -4,6 +4,7 @@ import { formatNumber, t } from '../../i18n.js';
 import { me } from '../../me.js';
 import { ask } from '../../rpc.js';
 import { list, listQuery } from '../list.js';
+import { movedDatesBanner } from '../moved_dates.js';
 import { badge, panel, split } from '../parts.js';
 import { assignmentCard, correctionCard, loadAssignment } from './assignment.js';
 import { detailsCell } from './preview.js';
@@ -63,6 +64,7 @@ export const view = (data) =>
     [
       panel(t('bank.tab.items'), data.total > 0 && formatNumber(data.total), itemList(data)),
       data.claims.length > 0 && panel(t('bank.class.1630'), null, claimList(data.claims)),
+      data.movedDates.total > 0 && panel(t('bank.recentDates'), null, movedDatesBanner(data.movedDates)),
     ],
     data.chosen.item ? assignmentCard(data.chosen) : correctionCard(data.chosen),
   );

@@ -5,6 +5,7 @@ import { h, reload } from '../../dom.js';
 import { dateOfDay, formatNumber, t } from '../../i18n.js';
 import { amount, parseAmount, price } from '../../money.js';
 import { list, listQuery } from '../list.js';
+import { movedDatesBanner } from '../moved_dates.js';
 import { badge, banner, keyFigure, panel } from '../parts.js';
 import { person, personText } from '../people.js';
 import { capitalised, selectField, selected } from '../reports/fields.js';
@@ -127,6 +128,7 @@ function verdict(preview, open) {
   return [
     misdirected.map(wrongMember),
     waitingMembers.map((member) => banner('warn', t('bank.ownLines', { who: personText(member) }))),
+    movedDatesBanner(preview.movedDates),
     gap && gapNotice(preview),
     calls.length + request.length > 0 &&
       h(

@@ -49,6 +49,7 @@ export const TEXTS = {
   'staff.paper.a5': 'A5',
   'staff.membersPage': 'Open the members’ page',
   'staff.overLimit': 'The limit is {limit}, and here it is {actual}.',
+  'staff.movedDates': 'Value dates that are not honoured: {count}',
   'staff.technical': 'Technical details',
   'staff.noOffice': 'This account holds no office',
   'staff.noOffice.note': 'The back office is for staff, directors and auditors. Ask the board to appoint you.',

@@ -49,6 +49,7 @@ export const TEXTS = {
   'staff.paper.a5': 'A5',
   'staff.membersPage': '打开社员页面',
   'staff.overLimit': '限额为 {limit}，本次为 {actual}。',
+  'staff.movedDates': '未能采用的起息日：{count} 笔',
   'staff.technical': '技术细节',
   'staff.noOffice': '这个账户没有担任职务',
   'staff.noOffice.note': '业务后台供员工、理事和审计员使用。请联系理事会任命。',

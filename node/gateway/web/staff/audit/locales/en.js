@@ -116,6 +116,7 @@ export const TEXTS = {
   'audit.concerns': 'Concerns',
   'audit.signedBy': 'Signed by',
   'audit.automatic': 'Automatic',
+  'audit.heading.value_dates': 'Value date not honoured',
   'audit.heading.own_accounts': 'Officer’s own account',
   'audit.heading.waivers': 'Waiver',
   'audit.heading.stops': 'Stop of an officer',

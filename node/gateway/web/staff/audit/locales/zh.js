@@ -115,6 +115,7 @@ export const TEXTS = {
   'audit.concerns': '涉及',
   'audit.signedBy': '签署人',
   'audit.automatic': '自动执行',
+  'audit.heading.value_dates': '起息日未能采用',
   'audit.heading.own_accounts': '任职人员本人的账户',
   'audit.heading.waivers': '豁免',
   'audit.heading.stops': '暂停职权',

@@ -4,31 +4,52 @@ from typing import Literal, NamedTuple, TypeAlias
 
 from node.backoffice.payroll.progress import Filed
 from protocol.contracts.bank.payroll_records import LISTS, SCHEDULES, WAITING, DeductionList, Schedule
-from protocol.contracts.bank.records import ITEMS, TargetKind
+from protocol.contracts.bank.records import BATCHES, ITEMS, TargetKind
+from protocol.contracts.bank.rules import get_rules_after
+from protocol.contracts.lending.rules import LendingRules
 from protocol.vm.view import View
 
 MonthState: TypeAlias = Literal["listing", "listed", "pending", "entering", "owed", "paid", "closed"]
 
 
 class MonthStatus(NamedTuple):
-    """A month of an employer. `request` is that of a schedule which waits for approval."""
+    """A month of an employer.
+
+    Args:
+        request: of a schedule which waits for approval.
+        may_repeat: its list may ask for instalments that the employer has deducted in an earlier month.
+    """
 
     month: int
     state: MonthState
     made: DeductionList
     schedule: Schedule | None
     request: int | None
+    may_repeat: bool
 
 
 def list_months(view: View, employer: int, pending: dict[int, Filed]) -> list[MonthStatus]:
     """List the months that have a deduction list, the newest first."""
     requests = {one.month: number for number, one in pending.items() if one.employer == employer}
-    found = []
+    found: list[MonthStatus] = []
     for key, made in LISTS.scan(view, employer):
         month = LISTS.parts(key)[1]
         schedule, request = SCHEDULES.get(view, SCHEDULES.key(employer, month)), requests.get(month)
-        found.append(MonthStatus(month, _find_state(made, schedule, request), made, schedule, request))
+        state = _find_state(made, schedule, request)
+        may_repeat = state == "listed" and _may_repeat(view, made, found)
+        found.append(MonthStatus(month, state, made, schedule, request, may_repeat))
     return found[::-1]
+
+
+def _may_repeat(view: View, made: DeductionList, earlier: list[MonthStatus]) -> bool:
+    """Return whether a list was made without knowing all that the employer has deducted and not paid."""
+    if not (get_rules_after(view).pay_days and LendingRules.after(view).payroll_deductions):
+        return any(one.schedule and one.schedule.owed for one in earlier)
+    if not earlier or not earlier[-1].made.total:
+        return False
+    schedule = earlier[-1].schedule
+    batch = None if schedule is None else BATCHES.get(view, BATCHES.key(schedule.batch))
+    return batch is None or batch.day > made.day or earlier[-1].state == "entering"
 
 
 def _find_state(made: DeductionList, schedule: Schedule | None, request: int | None) -> MonthState:

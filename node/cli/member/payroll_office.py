@@ -157,12 +157,12 @@ def write_list(
     if file["unmatchable"]:
         text = _("Warning: these members have no staff number, or share one: {members}.")
         lines.append(tr(text, members=join_messages(map(str, file["unmatchable"]))))
-    if unpaid := sum(int(one["owed"]) for one in found["months"] if one["month"] < number):
+    if made["mayRepeat"]:
         text = _(
-            "Warning: the employer still owes {sum}, so this list may ask for instalments that "
-            "it has deducted already."
+            "Warning: this list may repeat instalments that the employer has deducted already. Record the "
+            "earlier months first, and then make it again with --renew."
         )
-        lines.append(tr(text, sum=money(unpaid)))
+        lines.append(tr(text))
     result = made | {"file": str(out), "reference": found["reference"], "unmatchable": file["unmatchable"]}
     session.terminal.show(result, "\n".join(lines))
 

@@ -6,6 +6,7 @@ from protocol.contracts.allocation import PARTS_MAX, Parts
 from protocol.contracts.bank.payroll_errors import PayrollError
 from protocol.contracts.bank.records import ID, BatchId, Day, ItemId
 from protocol.contracts.bank_links import KEY_BYTES
+from protocol.contracts.lending.records import DAY_NEVER
 from protocol.contracts.mandates import Employer, EmployerId, find_employer
 from protocol.money import date_from_days
 from protocol.vm.context import fail
@@ -29,7 +30,7 @@ class DeductionList(Record):
     """The newest list of what an employer is asked to deduct in a month."""
 
     day: Annotated[Day, "on which it was made; it also names its rows"]
-    pay_day: Annotated[Day, "up to which it asks for instalments"]
+    pay_day: Annotated[Day, "on which the employer deducts"]
     rows: Uint32 = 0
     total: Amount = 0
     root: Annotated[Hash, "of its rows: each is hashed together with the root of those before it"] = bytes(32)
@@ -120,6 +121,15 @@ class Progress(Record):
     pool: Annotated[ItemId, "of a reversal, the item that collects what has been taken back"] = 0
 
 
+class Notice(Record):
+    """How far the loans of each schedule have been told what it has deducted for them."""
+
+    month: Month
+    end_day: Annotated[Uint32, "on which the schedule was closed"] = DAY_NEVER
+    position: Annotated[Uint32, "the next row"] = 0
+    is_done: bool = False
+
+
 _EMPLOYER: Final = uint_key("employer", 16)
 _MONTH: Final = uint_key("month", 32)
 _ITEM: Final = uint_key("item", 48)
@@ -142,6 +152,10 @@ REVERSIBLE: Final = Index(
 REMITTANCES: Final = Table(
     ID, 66, "remittance", (uint_key("account", 16), data_key("key", KEY_BYTES)), Remittance, (REVERSIBLE,)
 )
+OPEN_NOTICES: Final = Index(
+    156, "open_payroll_notice", (_EMPLOYER,), lambda key, row: None if row.is_done else (key[0],)
+)
+NOTICES: Final = Table(ID, 155, "payroll_notice", (_EMPLOYER, uint_key("batch", 32)), Notice, (OPEN_NOTICES,))
 
 
 def get_employer(view: View, number: int, *, must_be_open: bool = False) -> Employer:

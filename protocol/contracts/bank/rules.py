@@ -1,6 +1,7 @@
 """The rules in which the versions of `bank` differ."""
 
 from protocol.contracts.controls_rules import ControlsRules
+from protocol.contracts.lending.rules import LendingRules
 from protocol.contracts.rule_sets import RuleSet, since
 from protocol.vm.context import Context
 from protocol.vm.view import View
@@ -13,6 +14,12 @@ class BankRules(RuleSet, contract=37):
         2,
         "If an officer's own rows in a statement, a payroll schedule or a batch of pay-outs exceed the "
         "counter limit, they wait for other officers, and the rest runs.",
+    )
+    pay_days = since(
+        2,
+        "A deduction list asks for the instalments that fall due before the next pay day, and leaves out "
+        "what the employer has already deducted.",
+        "A payroll deduction pays a loan as of the pay day, even if the employer is late.",
     )
     lines_clear_transit = since(2, "Only a line of a statement clears an item in transit.")
     finished_batches = since(
@@ -41,6 +48,11 @@ class BankRules(RuleSet, contract=37):
 def get_rules(ctx: Context) -> BankRules:
     """Return the rules of the running block. The newer ones depend on the limits of `controls`."""
     return BankRules.of(ctx) if ControlsRules.of(ctx).bank_duties else BankRules.at(1)
+
+
+def counts_from_pay_day(ctx: Context) -> bool:
+    """Return whether the rule `pay_days` applies. It needs loans that know of unpaid deductions."""
+    return get_rules(ctx).pay_days and LendingRules.of(ctx).payroll_deductions
 
 
 def get_rules_after(view: View) -> BankRules:

@@ -16,6 +16,7 @@ from protocol.contracts.bank.movements import (
     post_against,
     suspense_key,
 )
+from protocol.contracts.bank.payroll_cut_off import note_claim_on_employer
 from protocol.contracts.bank.payroll_payments import FOR_EMPLOYERS
 from protocol.contracts.bank.records import ITEMS, MOVES, Allocation, Item, Target, TargetKind, get_item
 from protocol.contracts.bank_links import waiting_key
@@ -148,6 +149,7 @@ def _undo_member(ctx: Context, movement: Movement, item: Item) -> None:
     key = MOVES.key(movement.item)
     stored = MOVES.get(ctx.view, key)
     kept, undone = _split_moves(ctx, () if stored is None else stored.moves, -movement.amount)
+    note_claim_on_employer(ctx, movement.item, undone, -1)
     debit_member(ctx, movement, item, undone)
     if kept:
         MOVES.put(ctx.view, key, Allocation(kept))

@@ -12,20 +12,24 @@ from protocol.contracts.lending.records import DAY_NEVER, ID
 from protocol.vm.keys import uint_key
 from protocol.vm.records import Record
 from protocol.vm.tables import Table
-from protocol.vm.values import Positive, Uint32
+from protocol.vm.values import Amount, Uint32
 from protocol.vm.view import View
 
 
 class UnpaidDeduction(Record):
     """What an approved schedule has deducted for a loan, less what the employer has paid of it."""
 
-    amount: Positive
+    amount: Amount
     first_day: Annotated[Uint32, "the pay day"]
     end_day: Annotated[Uint32, "from which it covers nothing, because its schedule was closed"] = DAY_NEVER
 
 
 DEDUCTIONS: Final = Table(
-    ID, 155, "unpaid_deduction", (uint_key("loan", 32), uint_key("batch", 32)), UnpaidDeduction
+    ID,
+    155,
+    "unpaid_deduction",
+    (uint_key("loan", 32), uint_key("employer", 16), uint_key("month", 32)),
+    UnpaidDeduction,
 )
 
 

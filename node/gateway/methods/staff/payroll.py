@@ -74,7 +74,10 @@ class PayrollScheduleParams(PayrollMonthParams):
 
 
 class PayrollMonth(Form):
-    """A month. `deducted` is nil without an approved schedule; `request` is that of one which waits."""
+    """A month. `deducted` is nil without an approved schedule; `request` is that of one which waits.
+
+    `mayRepeat` warns that the list may ask for instalments that were deducted in an earlier month.
+    """
 
     month: int
     state: MonthState
@@ -85,6 +88,7 @@ class PayrollMonth(Form):
     paid: str
     owed: str
     request: int | None
+    may_repeat: bool
 
 
 class PayrollEmployer(Form):
@@ -144,7 +148,9 @@ def _show_month(one: MonthStatus) -> PayrollMonth:
     deducted = None if schedule is None else str(schedule.total)
     paid, owed = (0, 0) if schedule is None else (schedule.paid, schedule.owed)
     listed = (made.rows, str(made.total), to_hex(made.root))
-    return PayrollMonth(one.month, one.state, *listed, deducted, str(paid), str(owed), one.request)
+    return PayrollMonth(
+        one.month, one.state, *listed, deducted, str(paid), str(owed), one.request, one.may_repeat
+    )
 
 
 async def get_status(call: Call, _params: NoParams) -> list[PayrollEmployer]:

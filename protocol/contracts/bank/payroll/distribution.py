@@ -12,6 +12,7 @@ from protocol.contracts.assets.records import get_moving
 from protocol.contracts.bank.own_rows import OWN_ROWS, must_wait
 from protocol.contracts.bank.payroll.rows import pay_row
 from protocol.contracts.bank.payroll.taking_back import take_back_some
+from protocol.contracts.bank.payroll.unpaid import report_row, report_schedules
 from protocol.contracts.bank.payroll_records import (
     PROGRESS,
     REMITTANCES,
@@ -51,7 +52,8 @@ def distribute_payroll(ctx: Context, employer: EmployerId) -> bool:
     gas_end, progress = view.gas_used + RUN_GAS, PROGRESS.get(view, key)
     # Whom a run has touched may read it, and it holds the pay of many.
     touched, view.touched = view.touched, {}
-    while progress is not None and view.gas_used < gas_end:
+    is_reported = report_schedules(ctx, employer, gas_end)
+    while is_reported and progress is not None and view.gas_used < gas_end:
         if not progress.item:
             progress = _find_work(view, employer)
         elif progress.split is None:
@@ -146,7 +148,9 @@ def _pay_some(ctx: Context, employer: int, progress: Progress, split: Split, gas
         if share:
             member = 0 if row.member in waiting else row.member
             pay_row(ctx, progress.item, employer, split.month, at, member, share)
-            SCHEDULE_ROWS.put(view, key, replace(row, paid=row.paid + share))
+            row = replace(row, paid=row.paid + share)
+            SCHEDULE_ROWS.put(view, key, row)
+            report_row(ctx, employer, split.month, row)
             paid += share
     SCHEDULES.put(view, SCHEDULES.key(employer, split.month), replace(schedule, paid=schedule.paid + paid))
     return after

@@ -8,6 +8,7 @@ from protocol.contracts.bank.batches import get_batch, open_batch, post_part, re
 from protocol.contracts.bank.duties import describe_credit
 from protocol.contracts.bank.lists import PART_ROWS, Part, Proof
 from protocol.contracts.bank.own_rows import Share, add_own_rows, sum_own
+from protocol.contracts.bank.payroll.unpaid import note_closing
 from protocol.contracts.bank.payroll_errors import PayrollError
 from protocol.contracts.bank.payroll_payments import start_job
 from protocol.contracts.bank.payroll_records import (
@@ -124,6 +125,7 @@ def close_schedule(ctx: Context, employer: EmployerId, month: Month) -> Amount:
         fail(PayrollError.NO_SCHEDULE, "bank.schedule", None, month)
     replace_batch(ctx, schedule.batch)
     SCHEDULES.put(ctx.view, SCHEDULES.key(employer, month), replace(schedule, is_closed=True))
+    note_closing(ctx, employer, month, schedule.batch)
     start_job(ctx, employer)
     return schedule.owed
 

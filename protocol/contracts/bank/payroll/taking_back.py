@@ -7,7 +7,8 @@ are then set off. What a partial reversal leaves is divided again, so every row 
 from functools import partial
 
 from protocol.contracts.bank.movements import suspense_key
-from protocol.contracts.bank.payroll.rows import attempt_row, list_moves, undo_credit
+from protocol.contracts.bank.payroll.rows import list_moves, undo_credit
+from protocol.contracts.bank.payroll.steps import attempt_row
 from protocol.contracts.bank.payroll_records import CREDITS, WAITING, Progress, Waiting
 from protocol.contracts.bank.placing import SUSPENSE, reopen_item
 from protocol.contracts.bank.records import (
@@ -54,7 +55,7 @@ def _collect(ctx: Context, number: int, pool: int, empty: Item) -> None:
     if item.open_class != Chart.UNIDENTIFIED_RECEIPTS:
         item = reopen_item(ctx, number)
     if (credit := CREDITS.get(view, CREDITS.key(number))) is not None:
-        undo_credit(view, number, credit, moves)
+        undo_credit(ctx, number, credit, moves)
     pooled = ITEMS.get(view, ITEMS.key(pool)) or empty
     ITEMS.put(view, ITEMS.key(pool), replace(pooled, amount=pooled.amount + item.left))
     if item.settled:

@@ -205,7 +205,8 @@ def test_a_reversed_payment_is_taken_back_and_the_employer_owes_it_again():
     reverse(coop, entry)
     assert (owed(coop), open_items(coop), total(coop, RECEIPTS), total(coop, DEBITS)) == (whole, {}, 0, 0)
     assert coop.ask("lending", "state", loan).due == 11_200
-    assert (current(coop, first), total(coop, Chart.OWED_BY_MEMBERS)) == (before - coop.share, 3_000)
+    assert (current(coop, first), total(coop, Chart.OWED_BY_MEMBERS)) == (before, 3_000)
+    assert total(coop, Chart.SHARE_CAPITAL) == shares - coop.share
     pay(coop, whole, n=2)
     assert coop.ask("lending", "state", loan).due == 0
     assert (current(coop, first), total(coop, Chart.SHARE_CAPITAL)) == (before, shares)
@@ -333,7 +334,7 @@ def test_a_loan_falls_due_on_the_pay_day_that_its_application_found(has_mandate,
 
 def test_a_row_that_needs_too_much_gas_waits_in_suspense(monkeypatch):
     coop = with_savers(100)
-    monkeypatch.setattr("protocol.contracts.bank.payroll.rows.ROW_GAS_MAX", ROW_GAS_MAX // 1_000)
+    monkeypatch.setattr("protocol.contracts.bank.payroll.steps.ROW_GAS_MAX", ROW_GAS_MAX // 1_000)
     pay(coop, 100)
     assert (savings_of(coop, 1), owed(coop), list(open_items(coop).values())) == ([0], 0, [(RECEIPTS, 100)])
 

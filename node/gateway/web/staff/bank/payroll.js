@@ -124,11 +124,10 @@ function listCard({ open, month }) {
     saveFile(`deductions-${open.employer}-${named}.${format}`, file.content);
   };
   const members = unmatchable.root === month.root ? unmatchable.members.map((one) => personText(one)) : [];
-  const isBehind = month.state === 'listed' && open.months.some((one) => one.month < month.month && BigInt(one.owed));
   return panel(
     t('bank.payroll.list', { month: named }),
     t('bank.payroll.list.sums', { count: formatNumber(month.rows), sum: amount(month.asked) }),
-    isBehind && banner('warn', t('bank.payroll.behind')),
+    month.mayRepeat && banner('warn', t('bank.payroll.behind')),
     members.length > 0 && banner('warn', t('bank.payroll.unmatchable'), members.join(t('staff.comma'))),
     month.state === 'listing'
       ? h('p', t('bank.payroll.state.listing'))

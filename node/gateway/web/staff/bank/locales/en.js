@@ -238,7 +238,7 @@ export const TEXTS = {
   'bank.payroll.approve': 'Approve the schedule',
   'bank.payroll.asked': 'Asked',
   'bank.payroll.behind':
-    'The employer has not paid an earlier month in full, so this list may ask for instalments that it has deducted already.',
+    'This list may repeat instalments that were deducted already. Record the earlier months first, and make it again.',
   'bank.payroll.busy': 'The employer’s payments are being distributed to the members.',
   'bank.payroll.close': 'Close the schedule',
   'bank.payroll.copyAgrees': 'Your copy agrees with the schedule.',
@@ -253,7 +253,8 @@ export const TEXTS = {
   'bank.payroll.drop.own': 'Use the copy that you have received from the employer, and not your colleague’s file.',
   'bank.payroll.effect.accept': 'Accept the schedule of {name} for {month}, with a total of {sum}.',
   'bank.payroll.effect.approve': 'Approve the schedule of {name} for {month}, with a total of {sum}.',
-  'bank.payroll.effect.close': 'Close the schedule of {name} for {month}. The unpaid {sum} is no longer expected.',
+  'bank.payroll.effect.close':
+    'Close the schedule of {name} for {month}. The unpaid {sum} is no longer expected, and borrowers owe their instalments.',
   'bank.payroll.effect.list': 'Make the deduction list of {name} for {month}, from today’s mandates and loans.',
   'bank.payroll.effect.part': 'Record the next rows of the approved schedule.',
   'bank.payroll.employers': 'Employers',

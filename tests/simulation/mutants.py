@@ -15,6 +15,7 @@ from queue import SimpleQueue
 
 from tests.simulation.planted import MUTANTS, Mutant
 from tests.simulation.planted_ahead import AHEAD
+from tests.simulation.planted_amounts import AMOUNTS
 from tests.simulation.planted_around import AROUND
 from tests.simulation.planted_controls import CONTROLS
 from tests.tiers.commit import list_changed
@@ -26,12 +27,13 @@ COPIED = (
     "tests/bench",
     "tests/node",
     "tests/protocol",
+    "tests/reference_year",
     "tests/simulation",
     "tests/vectors/consensus",
 )
 SINGLE_FILES = ("tests/demo_versions.py", "tests/planted_faults.py", "tests/conftest.py", "pyproject.toml")
 CHECK_SECONDS_MAX = 120
-PLANTED = (*MUTANTS, *AHEAD, *AROUND, *CONTROLS)
+PLANTED = (*MUTANTS, *AHEAD, *AROUND, *CONTROLS, *AMOUNTS)
 SHARDS = 10
 
 

@@ -9,7 +9,7 @@ from collections import Counter
 from collections.abc import Iterator
 from typing import TypeAlias
 
-from node.backoffice.accounting.class_sums import ClassRow, sum_journal
+from node.backoffice.accounting.class_sums import ClassRow, sum_adjusted, sum_journal
 from node.backoffice.accounting.source import Source, refuse
 from node.backoffice.accounting.year_results import sum_results
 from node.common.i18n.message import _
@@ -23,14 +23,14 @@ _Adjustment: TypeAlias = tuple[int, int, int]
 
 
 def load_trial_balance(source: Source) -> list[ClassRow]:
-    """Load the trial balance; without a first day it is the sum of all postings since the founding.
+    """Load the trial balance; without a first day it is the sum of the general ledger since the founding.
 
     Raises:
         OperationError: export.period for the post-closing trial balance of an open year; as `sum_journal`.
     """
-    posted = sum_journal(source)
     if source.days.first is None:
-        return posted
+        return sum_adjusted(source)
+    posted = sum_journal(source)
     first = min(source.first_day, source.last_day + 1)
     opening = _restart_results(source, Counter({row.class_: row.opening for row in posted}), first)
     debits = Counter({row.class_: row.debits for row in posted})

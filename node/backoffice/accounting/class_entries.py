@@ -5,7 +5,7 @@ from typing import Final
 
 from node.backoffice.accounting.adjusting_entries import list_adjusting_entries
 from node.backoffice.accounting.business_years import list_late_adjustments, load_trial_balance
-from node.backoffice.accounting.journals import load_moves
+from node.backoffice.accounting.journals import load_entries, load_moves
 from node.backoffice.accounting.source import Source, date_of
 from node.client.exports.descriptions import describe, describe_memo, describe_purpose
 from node.client.exports.report_table import Cell, Table, make_columns
@@ -53,7 +53,7 @@ def _walk_entries(source: Source, class_: int) -> Iterator[tuple[tuple[Cell, ...
         is_closing = is_period and move.code == PostingCode.YEAR_CLOSED
         return class_ in (class_of(move.account), class_of(move.contra)) and not is_closing
 
-    for move in load_moves(source, is_wanted):
+    for move in (load_moves if is_period else load_entries)(source, is_wanted):
         is_booked, number = move.code == PostingCode.BOOKED, int.from_bytes(move.ref, "big")
         kind = place.tr("journal entry no. {n}", n=number) if is_booked else describe(move, place)
         words = ": ".join(filter(None, (kind, describe_memo(move, place))))

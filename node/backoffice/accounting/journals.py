@@ -18,6 +18,7 @@ from typing import Final
 from node.backoffice.accounting.adjusting_entries import list_adjusting_entries, sum_unreversed
 from node.backoffice.accounting.source import Source, date_of, refuse
 from node.backoffice.accounting.voucher_texts import VoucherTexts
+from node.client.exports.adjustments import is_adjustment
 from node.client.exports.class_names import name_class
 from node.client.exports.descriptions import describe, describe_memo, name_party
 from node.client.exports.remarks import add_remarks, add_value_days, shorten_receipt
@@ -82,14 +83,14 @@ def load_moves(source: Source, is_wanted: Callable[[Posting], bool] | None = Non
     return list(map(VoucherTexts(source).add_memo, _add_remarks(source, moves)))
 
 
-def load_entries(source: Source) -> list[Posting]:
+def load_entries(source: Source, is_wanted: Callable[[Posting], bool] | None = None) -> list[Posting]:
     """Load the movements together with the adjusting entries of each year's cut-off.
 
     Raises:
         OperationError: as `load_moves`.
     """
-    moves = load_moves(source)
-    adjusting = [list_adjusting_entries(source, asset) for asset in _list_assets(source)]
+    moves = load_moves(source, is_wanted)
+    adjusting = [filter(is_wanted, list_adjusting_entries(source, asset)) for asset in _list_assets(source)]
     return list(merge(moves, *adjusting, key=lambda entry: entry.time))
 
 
@@ -168,8 +169,10 @@ def tabulate_ledger(source: Source) -> Table:
     currency = replace(source.options, currency=place.asset(source.asset).symbol)
     journal, moved = load_journal(replace(source, options=currency)), defaultdict(list)
     for move in journal.moves:
-        moved[move.debit].append((move, move.amount, move.credit))
-        moved[move.credit].append((move, -move.amount, move.debit))
+        debited = -move.amount if move.is_credit else move.amount
+        moved[move.account].append((move, debited, move.contra))
+        if not is_adjustment(move):  # A day's adjustments balance among themselves.
+            moved[move.contra].append((move, -debited, move.account))
     accounts = {*moved, *[account for account, balance in journal.openings.items() if balance]}
 
     def walk_rows(account: bytes) -> Iterator[tuple[Cell, ...]]:

@@ -356,7 +356,7 @@ class _Record:
             return self.words.tr(write_percent(number * _PPM_PER_BP, PPM))
         if name.endswith("_ppm") or "ppm" in kind:
             return self.words.tr(write_percent(number, PPM))
-        if name in DAY_FIELDS and kind == "u32":
+        if kind == "day" or (name in DAY_FIELDS and kind == "u32"):
             return self.words.tr(say_day(number)) if number else self.words.tr("-")
         if (name, number) == ("year", 0):
             return self.words.tr("this one")

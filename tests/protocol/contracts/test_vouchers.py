@@ -77,7 +77,9 @@ def test_a_voucher_never_changes_a_closed_year():
     coop = staffed()
     go_to(coop, DECEMBER_18 + 20)
     first, second = coop.treasurers[:2]
-    keep_gas_case(coop, by(first, treasury.book_dated(1, EXPENSE, PAYABLES, 900, DOC, DECEMBER_18)))
+    keep_gas_case(
+        coop, by(first, treasury.book_dated(1, (0, *EXPENSE), (0, *PAYABLES), 900, DOC, DECEMBER_18))
+    )
     waiting = coop.do(first, voucher(DECEMBER_18))
     coop.checked(coop.directors[0], c("treasury.close_year", 1, 2026))
     assert coop.send(first, voucher(DECEMBER_18)).code == TreasuryError.YEAR_CLOSED

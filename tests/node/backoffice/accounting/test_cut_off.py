@@ -198,8 +198,7 @@ def test_the_statements_have_headings_named_accounts_and_totals(coop):
     sheet = {one["name"]: one["amount"] for one in coop.table("balance-sheet", year=2026, headings=True)}
     assert sheet["Total assets"] == sheet["Total liabilities and equity"]
     assert sheet["result of the year"] == results["Net surplus or loss"]
-    salaries = next(one for one in coop.table("results", year=2027) if one["name"] == "of it: Salaries")
-    assert salaries["amount"] == "0.00"
+    assert "of it: Salaries" not in [one["name"] for one in coop.table("results", year=2027)]
     assert coop.export("xlsx", "results", "", "2026-11-30", headings=True)
 
 
@@ -210,7 +209,9 @@ def test_a_month_lists_what_was_posted_later_and_the_year_leaves_nothing_out(coo
 
 
 def test_the_annual_report_proves_its_figures_with_the_cut_off(coop, tmp_path):
-    written = write_annual_report(coop.config, 2026, tmp_path / "report.html", "", language="en")
+    written = write_annual_report(
+        coop.config, 2026, tmp_path / "report.html", "", language="en", is_private=True
+    )
     proofs = msgspec.json.decode(written.proofs_file.read_bytes(), type=Proofs)
     sheet, _ = render_report(proofs, coop.genesis, coop.chain.store.header(written.height))
     shown = {one.label: one.cells[0] for section in sheet.sections for one in section.rows if one.cells}
@@ -246,7 +247,7 @@ def test_the_preview_says_which_lines_cover_the_whole_year(coop):
 
 
 def test_a_member_verifies_a_dividend_that_goes_by_value_dates(founded, tmp_path, monkeypatch):
-    line = Line("Dividend", Measure(Source.SHARES, 1, Sample.MONTH_END), rate_ppm=60_000)
+    line = Line("Dividend", Measure(Source.SHARES, 1, Sample.MONTH_END), rate_ppm=48_000)
     for town in open_town(founded, tmp_path, monkeypatch):
         assert town.coop.by_founders(acted_by(0, plans.plan.instruction(Terms(1, 2026, (line,))))) == 0
         town.gateway.service.lists = tmp_path / "lists"
@@ -254,7 +255,7 @@ def test_a_member_verifies_a_dividend_that_goes_by_value_dates(founded, tmp_path
         client, ada = town.sign_in("ada"), person("ada").address
         part = client.call("surplus_getPart", address=town.address("ada"))
         checked = check_part(client, town.open_home("ada"), ada, part)
-        assert ([one.gross for one in checked.rows], checked.unchecked) == ([162_50], ())
+        assert ([one.gross for one in checked.rows], checked.unchecked) == ([130_00], ())
 
 
 def test_books_of_the_years_last_day_that_are_imported_in_january_count_for_that_year(tmp_path):

@@ -107,9 +107,10 @@ def test_the_trial_balance_of_a_year_ties_to_its_statements_before_and_after_it_
         for class_, row in statements.items()
         if class_.isdigit() and Decimal(row["amount"])
     }
-    by_posting_day = coop.table("trial-balance", "", "2026-12-31")
-    assert Decimal(by_posting_day["4010"]["closing"]) > Decimal(trial["4010"]["closing"])
-    assert "5020" not in by_posting_day and trial["5020"]["closing"] == "600.00"
+    assert list_closing(coop.table("trial-balance", "", "2026-12-31")) == list_closing(trial)
+    assert (
+        "5020" not in coop.table("trial-balance", "", "2026-12-30") and trial["5020"]["closing"] == "600.00"
+    )
 
 
 def test_the_post_closing_trial_balance_is_the_opening_of_the_next_year(coop):

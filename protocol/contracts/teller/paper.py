@@ -110,7 +110,7 @@ def _describe_withdrawal(
     Owner("teller"),
     gas=100,
     control=Control(DutyKind.PAYMENT, _describe_withdrawal, (CASHIER,)),
-    zh="补录{day}的手工收据{slip}：付给{member}现金{amount}，取自存款账户{savings_account}（0 指活期账户）",
+    zh="补录{day}的手工收据{slip}：付给{member}现金{amount}，取自存款账户{savings_account}（0 指可用余额）",
 )
 def enter_paper_withdrawal(
     ctx: Context,

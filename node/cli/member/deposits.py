@@ -181,7 +181,7 @@ def enter_withdrawal(
         amount,
         ref,
         str(savings),
-        format_day(_read_day(open_actor(), day)),
+        str(_read_day(open_actor(), day)),
     ]
     act_and_show([("teller.enter_paper_withdrawal", texts)], dry_run=dry_run)
 

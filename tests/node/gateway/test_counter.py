@@ -91,7 +91,7 @@ def test_a_deposit_keeps_its_receipt_number_through_its_second_count_and_its_rev
     assert reversal["deposit"] == original["deposit"]
     assert (original["deposit"]["receipt"], original["deposit"]["state"]) == (number, "reversed")
     entries = read(town, "manager", "staff_listTillEntries", officer=at(town, "manager"), teller=teller)
-    assert [(one["amount"], one["member"]) for one in entries["items"]] == [("-500000", 6), ("-2500000", 6)]
+    assert [(one["amount"], one["member"]) for one in entries["items"]] == [("-3000000", 6)]
     assert len(entries["items"]) < ENTRIES_MAX and entries["leftOut"] == 0
     monkeypatch.setattr(till, "ENTRIES_MAX", 1)
     entries = read(town, "teller", "staff_listTillEntries", officer=teller, teller=teller)

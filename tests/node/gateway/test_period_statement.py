@@ -8,9 +8,10 @@ from node.common.failure import Failure
 from node.common.journal.postings import format_day
 from node.gateway.methods import statements
 from protocol import codec
+from protocol.contracts.members.records import MemberStatus
 from protocol.merkle.proof import list_root
 from tests.node.cli.member.founded_shell import StoredCoop, open_town
-from tests.protocol.founded import DAY, c
+from tests.protocol.founded import DAY, DOC, c
 from tests.protocol.ledger_world import person
 
 HOLDER, MEMBER = person("m4"), 10
@@ -65,33 +66,31 @@ def test_a_statement_is_refused_to_others_and_for_a_wrong_or_too_long_period(tow
 
 
 class Imported(StoredCoop):
-    """The first founder had 4,000.00 in the old books, which ended two days before the founding."""
+    """Its only member had 4,000.00 in the old books, which ended two days before the founding."""
 
     def join(self, one):
-        if not self.number:
-            self.cut_over, totals = self.today - 2, ((1010, 4_000_00), (2010, -4_000_00))
-            calls = (
-                call("assets.take_over_cash", self.bank.address, True, 4_000_00),
-                call("assets.take_over_balance", one.address, 4_000_00),
-            )
-            part, until = codec.encode(((), calls)), self.time + DAY
-            assert (
-                self.by_founders(
-                    c("opening.begin", list_root([part]), 1, 1, self.cut_over, totals, ((0, 0),) * 3, until)
-                )
-                == 0
-            )
-            self.do(self.till, c("opening.put", 1, 0, part, ()))
-        super().join(one)
+        if one != self.directors[0]:
+            return
+        self.cut_over, totals = self.today - 2, ((1010, 4_000_00), (2010, -4_000_00))
+        calls = (
+            call("members.take_over", 1, 1, one.address, self.today - 900, MemberStatus.ACTIVE, DOC, None),
+            call("assets.take_over_cash", self.bank.address, True, 4_000_00),
+            call("assets.take_over_balance", one.address, 4_000_00),
+        )
+        part, reserved = codec.encode(((), calls)), ((1, 1), (0, 0), (0, 0))
+        begin = c("opening.begin", list_root([part]), 1, 1, self.cut_over, totals, reserved, self.time + DAY)
+        assert self.by_founders(begin) == 0
+        self.do(self.till, c("opening.put", 1, 0, part, ()))
+        self.bring_cash(self.till, one, 700_00)
 
 
 def test_s13_the_statement_of_an_imported_member_opens_at_the_cut_over(tmp_path, monkeypatch):
     coop = Imported(tmp_path / "founded", members=5)
     coop.chain.store.close()
     for town in open_town(coop, tmp_path, monkeypatch):
-        for last, amounts in ((coop.cut_over, []), (coop.today, ["1250000", "-250000"])):
+        for last, amounts in ((coop.cut_over, []), (coop.today, ["70000"])):
             days = {"fromDay": "2025-11-01", "toDay": format_day(last)}
             statement = town.sign_in("d0").call("member_getPeriod", member=1, **days)
-            current = statement["accounts"][0]
+            (current,) = statement["accounts"]
             assert (statement["firstDay"], current["opening"]) == (coop.cut_over, "400000")
             assert [row["amount"] for row in current["rows"]] == amounts

@@ -97,4 +97,4 @@ def test_m19_the_board_releases_the_rest_of_its_own_claim_and_not_a_guarantors(p
     set_balance(coop, ada, 30_000_00)
     coop.wait(2 * DAY)
     assert (balance(coop, ada), balance(coop, coop.bo)) == (30_000_00 - pledge, bos + pledge)
-    assert (total(coop, 4040), coop.ask("lending", "loan", loan).status) == (-50_000_00, LoanStatus.RECOVERED)
+    assert (total(coop, 4040), coop.ask("lending", "loan", loan).status) == (50_000_00, LoanStatus.RECOVERED)

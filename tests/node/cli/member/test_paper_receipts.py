@@ -31,21 +31,21 @@ def test_m12_a_late_receipt_has_its_value_date_and_its_true_split_in_every_state
     first = coop.ask("lending", "rows", 1)[0]
     coop.wait((first.due_day + 20 - coop.today) * DAY)
     paid, day, today = first.due_day + 10, format_day(first.due_day + 10), format_day(coop.today)
-    # Six days after the grace, 1,000.00 of principal have cost 0.05 % a day.
-    approve(town, f"cash in {MEMBER} {(1_003_00 + first.interest) / 100} P-1 --day {day}")
+    # The grace would end on Sunday 19 April, and so ends on Monday. Five more days cost 0.05 % of 1,000 each.
+    approve(town, f"cash in {MEMBER} {(1_002_50 + first.interest) / 100} P-1 --day {day}")
 
     statement = town.sign_in("m4").call("member_getPeriod", member=MEMBER, fromDay=day, toDay=today)
     assert [
         (row["label"], int(row["amount"]), row["valueDay"]) for row in statement["accounts"][0]["rows"][1:]
     ] == [
-        ("loan 1: penalty paid", -3_00, paid),
+        ("loan 1: penalty paid", -2_50, paid),
         ("loan 1: interest paid", -first.interest, paid),
         ("loan 1: principal paid", -1_000_00, paid),
     ]
     (loan,) = statement["loans"]
     (entry,) = loan["entries"]
     assert (loan["opening"], entry["balance"], loan["closing"]) == ("500000", "400000", "400000")
-    assert entry["split"] == {"principal": "100000", "interest": str(first.interest), "penalty": "300"}
+    assert entry["split"] == {"principal": "100000", "interest": str(first.interest), "penalty": "250"}
 
     def export(form):
         return town.json("m4", f"export {form} --from-day {today}")["text"]

@@ -22,7 +22,7 @@ from tests.bench.gas_cases import by_both, keep_gas_case
 from tests.protocol.contracts.charges.charging import PAY_OUT_PRICE, balance, decide, total_of
 from tests.protocol.contracts.controls.letters import give_letter
 from tests.protocol.contracts.controls.office import TILL2, open_office
-from tests.protocol.founded import DAY, c
+from tests.protocol.founded import DAY, DOC, c
 
 SAVINGS_BOOK = 3
 
@@ -170,6 +170,12 @@ def test_two_officers_enter_paper_withdrawals_only_up_to_the_payment_limit(desk)
     more = desk.paper_out(1, 0, b"P3")
     assert coop.send(coop.till, more, beside=[coop.manager]).code == ControlsError.SIGNATURES
     coop.do(coop.till, more, beside=[coop.manager, coop.directors[0]])
+
+
+def test_no_paper_withdrawal_is_entered_for_a_member_who_is_reported_dead(desk):
+    coop = desk.coop
+    coop.checked(coop.registrar, c("members.report_death", coop.number[desk.ada], DOC))
+    assert coop.request(coop.till, desk.paper_out(500_00, 0)).code == ReceiptError.ABSENT_MEMBER
 
 
 def test_s7_a_reversed_withdrawal_returns_to_savings_with_its_charge_and_its_interest(desk):

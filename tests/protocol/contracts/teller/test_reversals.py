@@ -87,7 +87,7 @@ def test_p2_a_deposit_for_the_wrong_member_ends_with_the_right_one(coop, member)
     assert (current(coop, stranger), current(coop, member), till(coop)) == (before, 800_00, 0)
 
 
-def test_a_reversal_undoes_loan_payments_and_savings_but_shares_stay(coop):
+def test_a_reversal_undoes_loan_payments_savings_and_shares(coop):
     member = coop.members[21]
     account, loan = open_savings(coop, member, 5_000_00), lend(coop, member)
     spend(coop, member)
@@ -98,7 +98,7 @@ def test_a_reversal_undoes_loan_payments_and_savings_but_shares_stay(coop):
     interest = saved(coop, account) - held - 300_00
     reverse(coop, number)
     assert (book_of(coop, loan).count_due(), saved(coop, account)) == (due, held + interest)
-    assert (current(coop, member), owed(coop, member), till(coop)) == (0, 500_00, 0)
+    assert (current(coop, member), owed(coop, member), till(coop)) == (0, 0, 0)
 
 
 def test_a_loan_payment_that_was_already_reversed_is_not_reversed_again(coop):
@@ -115,8 +115,9 @@ def test_a_loan_payment_that_was_already_reversed_is_not_reversed_again(coop):
     )
 
 
-def test_a_loan_that_the_member_has_since_paid_off_stays_closed(coop):
+def test_under_lending_3_a_loan_that_the_member_has_since_paid_off_stays_closed():
     """Reopening it would turn the payoff into an advance, which the member could have refunded."""
+    coop = staffed(form=2)
     member = coop.members[21]
     loan = lend(coop, member)
     number, _ = take(coop, member, 100_00, (LOAN, loan, 100_00))
@@ -129,7 +130,7 @@ def test_a_loan_that_the_member_has_since_paid_off_stays_closed(coop):
 
 
 @pytest.mark.parametrize("is_leaving", [False, True])
-def test_a_loan_that_the_deposit_paid_off_is_reopened_unless_the_member_is_leaving(coop, is_leaving):
+def test_a_loan_that_the_deposit_paid_off_is_reopened_even_if_the_member_is_leaving(coop, is_leaving):
     member = coop.members[21]
     loan = lend(coop, member)
     spend(coop, member)
@@ -139,7 +140,7 @@ def test_a_loan_that_the_deposit_paid_off_is_reopened_unless_the_member_is_leavi
         coop.do(member, c("members.exit", member))
     reverse(coop, number)
     debts = book_of(coop, loan).count_payoff(), owed(coop, member)
-    assert debts == ((0, payoff) if is_leaving else (payoff, 0))
+    assert debts == (payoff, 0)
 
 
 def test_savings_are_taken_back_only_as_far_as_they_are_not_locked(coop):

@@ -5,11 +5,16 @@ from collections import Counter
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
+from random import Random
 from typing import Final
 
 from protocol.builtins import LATEST
 from tests.histories.history import MOVES, History
 from tests.histories.moves import INVARIANTS
+from tests.histories.properties.lists import check_lists
+from tests.histories.properties.office import draw_terms
+from tests.histories.properties.punctual import check_punctual
+from tests.histories.properties.twins import check_twins
 from tests.histories.world import METHODS, Ask, Finding, Send, Setup, Wait, World
 from tests.planted_faults import UnplantedFault
 from tests.protocol.founded import DAY
@@ -22,13 +27,17 @@ REPLAYED_STEPS: Final = 200_000
 
 @dataclass
 class Report:
-    """What some histories did. `findings` has a sentence for each seed that failed."""
+    """What some histories did. `findings` has a sentence for each seed that failed.
+
+    `left_out` counts the twin histories that differ for one of the three known reasons.
+    """
 
     histories: int = 0
     days: int = 0
     done: Counter = field(default_factory=Counter)
     refusals: Counter = field(default_factory=Counter)
     findings: dict = field(default_factory=dict)
+    left_out: Counter = field(default_factory=Counter)
 
     def add(self, other: "Report") -> None:
         self.histories += other.histories
@@ -36,6 +45,7 @@ class Report:
         self.done += other.done
         self.refusals += other.refusals
         self.findings |= other.findings
+        self.left_out += other.left_out
 
     def count_reached(self, names: Sequence[str]) -> int:
         """Count the methods among these that have succeeded."""
@@ -67,6 +77,25 @@ def report_seed(seed, moves=MOVES):
     days = (history.coop.time_ms - history.coop.genesis.time_ms) // (DAY * 1_000)
     findings = {} if error is None else {seed: name_finding(error)}
     return Report(1, days, history.done, history.refusals, findings)
+
+
+def check_properties(seed):
+    """Check the five properties of money on the products of a seed; returns why twins were left out."""
+
+    def run(check):
+        random = Random(seed)
+        return check(random, draw_terms(random))
+
+    run(check_punctual)
+    run(check_lists)
+    return run(check_twins)
+
+
+def report_properties(seed):
+    try:
+        return Report(left_out=Counter(check_properties(seed)))
+    except (Exception, UnplantedFault) as error:
+        return Report(findings={seed: name_finding(error)})
 
 
 def replay(setup: Setup, steps: list) -> str | None:

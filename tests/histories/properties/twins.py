@@ -1,0 +1,132 @@
+"""Twin histories: posting a payment late changes nothing, and neither does a payment that is reversed.
+
+A replay corrects a loan's arithmetic and takes no decision again, so three situations are left out. They are
+recognised by what happened in the two histories, and the run counts them.
+"""
+
+from collections import defaultdict
+from functools import partial
+
+from protocol.contracts.ledger.chart import Chart
+from protocol.contracts.lending.records import EntryKind
+from tests.histories.properties.office import CHANNELS, YEAR_END, Office, Payment
+from tests.histories.world import Finding
+from tests.protocol.contracts.bank.banked import total
+
+LAST_PAYMENT, LAST_DAY = YEAR_END + 15, YEAR_END + 55
+LIEN = "the lien of the day of posting decided whether money went into savings or shares"
+CALL = "security would have been called on another day"
+SET_OFF = "other money was set off only after the reversal"
+
+
+def draw_payments(random, first_day, count=5):
+    """Draw payments on different days, of which one lies in the year's last week."""
+    last_week = YEAR_END - random.randrange(7)
+    days = random.sample([day for day in range(first_day + 1, LAST_PAYMENT) if day != last_week], count - 1)
+    payments = []
+    for day in (last_week, *days):
+        target = random.choice(("LOAN", "LOAN", "LOAN", "MEMBER", "MEMBER", "SAVINGS", "SHARES"))
+        amounts = (
+            (3_000_00, 7_800_00, 10_300_00, 35_000_00) if target in ("LOAN", "MEMBER") else (500_00, 4_250_00)
+        )
+        payments.append(Payment(day, random.choice(CHANNELS), target, random.choice(amounts)))
+    random.shuffle(payments)
+    return payments
+
+
+class Twin(Office):
+    """One history, which remembers what the three situations are recognised by."""
+
+    def __init__(self, terms, folder=None):
+        super().__init__(terms, folder)
+        self.liens, self.has_other_money = {}, False
+
+    def play(self, payments, lag=0, bounced=None, after=0):
+        """Enter the payments some days late, and one more on its day that is reversed after some days."""
+        steps = defaultdict(list)
+        for payment in sorted(payments):
+            steps[payment.day + lag].append(partial(self.enter, payment))
+        if bounced:
+            steps[bounced.day].append(partial(self.enter, bounced))
+            steps[bounced.day + after].append(partial(self.reverse, bounced))
+        for day in sorted({*steps, LAST_DAY}):
+            self.go_to(day)
+            self.check_recourse()
+            for step in steps[day]:
+                step()
+                self.check_recourse()
+        return self
+
+    def enter(self, payment):
+        lien, before = self.lien.held, self._sum_saved()
+        super().enter(payment)
+        if payment.target in ("SAVINGS", "SHARES"):
+            self.liens[payment] = bool(lien) and self._sum_saved() <= before
+
+    def _sum_saved(self):
+        return (
+            total(self.coop, Chart.SHARE_CAPITAL) + self.coop.ask("savings", "account", self.savings).balance
+        )
+
+    def reverse(self, payment):
+        super().reverse(payment)
+        self.has_other_money = bool(self.current and self.state.due)
+
+    def list_calls(self):
+        return {one.day for one in self.list_events() if one.kind == EntryKind.TAKEN_FROM_SECURITY}
+
+    def read_positions(self):
+        coop, loan = self.coop, self.state
+        savings = coop.ask("savings", "account", self.savings)
+        return {
+            "payoff": loan.payoff,
+            "advance": loan.advance,
+            "penalties": loan.penalty_charged,
+            "current account": self.current,
+            "savings before tax": savings.balance + savings.interest + total(coop, Chart.TAX_PAYABLE),
+            "shares": total(coop, Chart.SHARE_CAPITAL),
+            "claim": total(coop, Chart.OWED_BY_MEMBERS),
+            "guarantee": coop.ask("savings", "account", self.pledged).locked,
+            "guarantor's loss": self.guarantors_loss,
+        }
+
+    def read_open_year(self):
+        """Return the year's balances. Interest that a late deposit missed is credited a period later."""
+        year = self.read_year()
+        owed = sum(year.pop(one, 0) for one in (Chart.SAVINGS, Chart.INTEREST_PAYABLE, Chart.TAX_PAYABLE))
+        return {**year, "savings of the year": owed}
+
+
+def compare(right, other, finding, with_year):
+    """Return None if two histories agree, or the situation that excuses them."""
+    first, second = (
+        one.read_positions() | (one.read_open_year() if with_year else {}) for one in (right, other)
+    )
+    # A correction earns no interest on interest, which a set-off of the savings passes on to the loan.
+    slack = 2 + max(total(one.coop, Chart.INTEREST_COST) for one in (right, other)) // 100
+    differences = {
+        key: more for key in first | second if abs(more := second.get(key, 0) - first.get(key, 0)) > slack
+    }
+    if not differences:
+        return None
+    if any(other.liens[payment] != held for payment, held in right.liens.items()):
+        return LIEN
+    if right.list_calls() != other.list_calls():
+        return CALL
+    if other.has_other_money:
+        return SET_OFF
+    raise Finding(finding, differences)
+
+
+def check_twins(random, terms):
+    """Play a history and its two twins; returns the situations for which a twin was left out."""
+    *payments, bounced = draw_payments(random, terms[2])
+    right = Twin(terms).play(payments)
+    late = Twin(terms).play(payments, lag=random.choice((2, 7, 30)))
+    undone = Twin(terms).play(payments, bounced=bounced, after=random.choice((0, 3, 12)))
+    left_out = (
+        compare(right, late, "posting later changes a position or the open year", with_year=True),
+        # The bank did hold the money until it took it back, so that year's balances may differ.
+        compare(right, undone, "a reversed payment leaves a trace", with_year=bounced.channel == "counter"),
+    )
+    return [one for one in left_out if one]

@@ -3,13 +3,14 @@
 import json
 
 from node.backoffice.importer.opening_balances import count_days
-from node.backoffice.surplus.allocation import compute_list
-from node.backoffice.surplus.balances import Year
+from node.backoffice.surplus.allocation_file import ListFile
+from node.backoffice.surplus.worker import make_list
 from node.backoffice.terms.form import BadTerms
 from node.backoffice.terms.surplus_files import read_plan
 from node.backoffice.terms.templates import list_usual
 from node.common.toml_file import TomlFile
 from protocol.contracts.ledger.chart import Chart
+from protocol.contracts.surplus.paying import pay
 from protocol.contracts.surplus.plans import confirm
 from protocol.contracts.surplus.records import PlanState, get_plan
 from protocol.contracts.treasury.years import get_calendar
@@ -57,16 +58,16 @@ class Books:
     def dividend(self, _event):
         office, node = self._office, person("node")
         office.act_as_board(c("surplus.plan", *to_value(self._read_plan())))
-        plan = get_plan(office.view, _PLAN)
-        payout = compute_list(
-            office.chain.store, plan.terms, Year(plan.first_day, office.genesis.utc_offset_seconds)
-        )
-        office.do(node, confirm.instruction(node.address, node.key, _PLAN, payout.summary))
+        folder = office.chain.home / "lists"
+        make_list(office.chain.store, folder, _PLAN)
+        file = ListFile(folder, _PLAN, get_plan(office.view, _PLAN))
+        summary = file.load_summary()
+        office.do(node, confirm.instruction(node.address, node.key, _PLAN, summary))
         yield from self._vote(c("surplus.declare", _PLAN, 1))
         while get_plan(office.view, _PLAN).state != PlanState.DECLARED:
             yield
-        for part in payout.parts:
-            office.do(node, c("surplus.pay", _PLAN, part.number, tuple(map(to_value, part.rows)), part.proof))
+        for part in range(summary.parts):
+            office.do(node, pay.instruction(_PLAN, *file.load_part(summary, part)))
 
     def _read_plan(self):
         keys = [

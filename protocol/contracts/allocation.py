@@ -241,7 +241,12 @@ def reverse_allocation(
         value_day: of the allocation.
     """
     asset = int.from_bytes(source[22:26], "big")
-    owed = undo_moves(ctx, account, asset, moves, value_day)
+    # Loan payments are undone newest first, so those that the current account has made since go before these.
+    last = tuple([move for move in moves if move.target == Target.LOAN and LendingRules.of(ctx).value_dates])
+    owed = undo_moves(ctx, account, asset, tuple([move for move in moves if move not in last]), value_day)
+    if last:
+        outside_payments.follow_money(ctx, account, asset, amount - _sum_repaid(last), value_day)
+        undo_moves(ctx, account, asset, last, value_day)
     outside_payments.follow_money(ctx, account, asset, amount, value_day)
     note_deposit(ctx, account, asset, _sum_repaid(moves) - amount, value_day)
     # What has passed the freeze of an estate on its way to a loan passes it on its way back.

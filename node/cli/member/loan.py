@@ -703,6 +703,9 @@ def guarantee(
         act_and_show([("security.withdraw_guarantee", [str(loan)])], dry_run=dry_run)
         return
     guarantees.show_request(loan)
+    session.terminal.note(
+        tr("If a repayment is reversed, your savings can be locked again, up to 180 days after the payoff.")
+    )
     act_and_show([("security.offer_guarantee", [str(loan), str(account), amount])], dry_run=dry_run)
 
 
@@ -750,6 +753,28 @@ def risk(currency: str = "", /) -> None:
     asset = words.find_asset(currency)
     found = call_unredacted(client, "loan_getRisk", asset=asset.number)
     session.terminal.show(found, "\n".join(told.format_risk(found, _money(words, asset.number))))
+
+
+@loan_app.command(name="missing-security")
+def missing_security(currency: str = "", /) -> None:
+    """List the loans whose security could not be locked again after a payment was reversed.
+
+    Args:
+        currency: Currency symbol, if there are several currencies.
+    """
+    client, words = _open()
+    asset = words.find_asset(currency).number
+    rows, money = client.call("staff_listArrears", asset=asset, limit=1)["missingCover"], _money(words, asset)
+    lines = [
+        tr(
+            "Loan {loan} of member {member} lacks {amount} of security.",
+            loan=row["loan"],
+            member=row["member"],
+            amount=money(row["missing"]),
+        )
+        for row in rows
+    ]
+    session.terminal.show(rows, "\n".join(lines) or tr("No loan lacks security after a reversal."))
 
 
 def _not_running(loan: int, kept: dict[str, Any]) -> Failure:

@@ -207,16 +207,19 @@ def catch_up(ctx: Context, member: int, asset: int, kept: int, value_day: int) -
         for number in list_payable(ctx, member, asset, value_day)
         if is_lien_granted(view, number) or has_autopay(view, number)
     ]
-    for day, number in sorted([(day, n) for n in numbers for day in _list_missed_days(ctx, n, value_day)]):
-        left = count_collectable(view, account, asset) - kept
-        if left <= 0:
-            return
+    missed = [(day, number) for number in numbers for day in _list_missed_days(ctx, number, value_day)]
+    while missed and (left := count_collectable(view, account, asset) - kept) > 0:
+        day, number = min(missed)
+        missed.remove((day, number))
         if view.gas_used - begun > CATCH_UP_GAS:
             _note_moved(ctx, number, loans.get_loan(view, number), left, day, ctx.environment.day)
             return
         paid = _attempt(ctx, partial(pay_as_of, ctx, number, left, day, count_late_tomorrow, Source.SET_OFF))
         if paid is not None and paid[0]:
             ctx.emit(SetOff(number, member, paid[0]))
+            # Later instalments are unpaid again if this has undone the enforcement that paid them.
+            again = [(later, number) for later in _list_missed_days(ctx, number, value_day) if later > day]
+            missed = [one for one in missed if one[1] != number] + again
 
 
 def _list_missed_days(ctx: Context, number: int, value_day: int) -> list[int]:

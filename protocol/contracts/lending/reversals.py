@@ -22,13 +22,14 @@ from protocol.contracts.lending.payments import (
     reduce_entry,
 )
 from protocol.contracts.lending.posting import Split, load_book, save_book
-from protocol.contracts.lending.records import Entry, LoanStatus, get_origin
+from protocol.contracts.lending.records import DAY_NEVER, Entry, LoanStatus, get_origin
 from protocol.contracts.lending.replay import History
 from protocol.contracts.members.records import OPEN_STATUSES, get_member
 from protocol.contracts.treasury import cut_off
 from protocol.contracts.treasury.value_dates import MovedDate, Reason, note_moved
 from protocol.vm.context import Context, fail
 from protocol.vm.records import replace
+from protocol.vm.view import View
 
 REPLAY_GAS: Final = 300_000
 """The most that the replay of a reversal may use, which leaves enough for putting the amount back."""
@@ -70,6 +71,16 @@ def reverse_payment(ctx: Context, loan: int, event: int, entry: Entry) -> Book:
     return book
 
 
+def find_first_reversible_day(view: View, number: int, book: Book) -> int:
+    """Return the first value date of the payments that `reverse_payment` reaches in today's book."""
+    if not (book.rules.value_dates and book.state.events):
+        return 0
+    start = History(view, number).find_earlier_start(0)
+    if start is None or cover.is_released(view, number, book.loan, book.state.as_of):
+        return DAY_NEVER
+    return start.first_day
+
+
 def _replay_without(ctx: Context, history: History, event: int, entry: Entry, amount: int) -> None:
     view, number, stored = ctx.view, history.number, history.stored
     payment = get_payment(view, number, event)
@@ -82,9 +93,10 @@ def _replay_without(ctx: Context, history: History, event: int, entry: Entry, am
     revision = revise(ctx, history, position)
     reduce_entry(view, number, event, entry, amount)
     book = revision.post(-amount, refunded_max=amount)
-    is_whole_payoff = (event, amount) == (stored.events, entry.amount)
-    if is_released and not is_whole_payoff and book.state.advance > stored.advance:
-        # A later payoff has become an advance, which could be refunded although the security is gone.
+    is_covered = cover.MISSING_COVER.get(view, cover.MISSING_COVER.key(number)) is None
+    is_safe = event == stored.events and (amount == entry.amount or is_covered)
+    if is_released and not is_safe and book.state.advance > stored.advance:
+        # The payoff has become an advance, which could be refunded although the security is gone.
         fail(LendingError.NOT_REVERSIBLE, "lending.replay", None, number)
 
 

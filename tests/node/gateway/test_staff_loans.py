@@ -129,3 +129,15 @@ def test_the_preview_is_the_schedule_that_is_granted(town):
             ask(town, "loan_officer", "staff_previewSchedule", loan=loan, rows=rows)
         assert slug_of(refused.value) == slug
         assert str(refused.value.why).startswith("Rule lending.")
+
+
+def test_officers_see_the_security_that_a_reversal_could_not_lock_again(town):
+    officer = PEOPLE["loan_officer"].key_name
+    assert "No loan lacks security" in town.ok(officer, "loan missing-security")
+    repay(town.coop, 4, 3_000_00)
+    assert not ask(town, "loan_officer", "staff_getLoan", loan=4)["entries"][0]["isReversible"]
+    repay(town.coop, 2, 600_00)
+    town.coop.checked(who("loan_officer"), c("lending.reverse", 2, 1))
+    (row,) = list_late(town)["missingCover"]
+    assert (row["loan"], row["missing"]) == (2, "160000"), "a third of the principal should be locked"
+    assert "lacks 1,600.00 KES of security" in town.ok(officer, "loan missing-security")

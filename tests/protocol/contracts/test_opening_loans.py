@@ -104,6 +104,16 @@ def test_interest_that_the_old_books_did_not_hold_is_income_when_it_is_paid() ->
     check_lending(world)
 
 
+@pytest.mark.parametrize(("version", "income"), [(3, 1_100), (4, 1_233)])
+def test_it_is_income_in_full_even_if_it_is_paid_late(version: int, income: int) -> None:
+    """Ten days accrue a third of the 400 of the next instalment, which stays receivable."""
+    world = load_loan(receivable=0, totals={1120: 0}, versions={**CURRENT, "lending": version})
+    world.go_to(CUT_OVER + 10)
+    world.pay(ALICE, 1, 21_100)
+    assert world.trial_balance()[4010] == -income
+    check_lending(world)
+
+
 def test_a_payment_is_backdated_to_the_cut_over_and_not_before_and_can_be_reversed() -> None:
     world, other = (load_loan(product={"penalty_ppm": 1_000}) for _ in range(2))
     for one in (world, other):

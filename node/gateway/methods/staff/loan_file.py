@@ -33,6 +33,7 @@ from protocol.contracts.lending.pay_days import apply_loan_pay_day
 from protocol.contracts.lending.product_records import get_terms
 from protocol.contracts.lending.records import EntryKind, Loan, LoanStatus, get_loan
 from protocol.contracts.lending.repayments import is_replayable
+from protocol.contracts.lending.reversals import find_first_reversible_day
 from protocol.contracts.lending.rules import LendingRules
 from protocol.contracts.lending.terms import make_rows
 from protocol.contracts.members.records import MemberStatus, get_member
@@ -253,6 +254,7 @@ def _show_due(book: Book) -> LoanDue:
 
 
 def _list_entries(call: Call, view: View, number: int, book: Book) -> Iterator[LoanEntry]:
+    first_day = find_first_reversible_day(view, number, book)
     for key, entry in loans.EVENTS.scan(view, number):
         event, is_payment = loans.EVENTS.parts(key)[1], entry.kind == EntryKind.PAID and not entry.is_reversed
         yield LoanEntry.of(
@@ -260,7 +262,9 @@ def _list_entries(call: Call, view: View, number: int, book: Book) -> Iterator[L
             event=event,
             kind=choice_json(EntryKind, entry.kind),
             payer=call.name(entry.payer),
-            is_reversible=is_payment and is_replayable(book.rules, book.state, event),
+            is_reversible=is_payment
+            and entry.day >= first_day
+            and is_replayable(book.rules, book.state, event),
         )
 
 

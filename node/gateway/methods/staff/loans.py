@@ -1,7 +1,8 @@
 """RPC methods of the screen Loans: applications by stage, and arrears by age."""
 
 from collections import Counter
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
+from itertools import islice
 from typing import Annotated, Any, Final, Literal
 
 import msgspec
@@ -23,8 +24,10 @@ from node.gateway.permissions.office_reads import log_reading
 from node.gateway.permissions.offices import LENDING
 from node.gateway.schemas import Form
 from node.gateway.service import Call
+from protocol.contracts.lending.cover import MISSING_COVER, count_missing
 from protocol.contracts.lending.product_records import get_product
-from protocol.contracts.lending.records import PLANS, get_loan
+from protocol.contracts.lending.records import PLANS, get_loan, get_state
+from protocol.contracts.security.rules import SecurityRules
 from protocol.finance.provisioning import FLOOR_FROM_DAYS
 from protocol.money import compute_day
 from protocol.types import Seconds
@@ -109,6 +112,16 @@ class ArrearsBand(Form):
     principal: str
 
 
+class MissingCoverRow(Form):
+    """A loan whose security has been short by `missing` since a payment was reversed."""
+
+    loan: int
+    member: int
+    since: int
+    missing: str
+    principal: str
+
+
 class ArrearsPage(Form):
     """A page of the `total` loans that were asked for, all bands, and the totals of all running loans.
 
@@ -122,6 +135,7 @@ class ArrearsPage(Form):
     total: int
     items: list[ArrearsRow]
     at_risk_bp: int
+    missing_cover: list[MissingCoverRow]
 
 
 async def list_applications(call: Call, params: ApplicationsParams) -> ApplicationList:
@@ -179,10 +193,13 @@ async def list_arrears(call: Call, params: LoansInArrearsParams) -> ArrearsPage:
         view = View(state)
         items = [_write_late(call, view, one) for one in chosen[params.skip : params.skip + params.limit]]
         totals = sum_totals(view, params.asset)
+        missing = list(islice(_walk_missing_cover(view, params.asset, today), ARREARS_PAGE_MAX))
     await log_reading(call, "staff_listArrears", [one.member for one in items], is_repeated=True)
     at_risk = Ratio(sum(one.principal for one in late if one.days_late >= FLOOR_FROM_DAYS), totals.principal)
     bands = _sum_bands(late)
-    return ArrearsPage(today, totals.loans, str(totals.principal), bands, len(chosen), items, at_risk.bp or 0)
+    return ArrearsPage(
+        today, totals.loans, str(totals.principal), bands, len(chosen), items, at_risk.bp or 0, missing
+    )
 
 
 async def _find_late(call: Call, asset: int) -> tuple[int, list[LateLoan]]:
@@ -220,6 +237,16 @@ def _make_rank(call: Call, view: View, sort: str) -> Callable[[LateLoan], Any]:
 def _write_late(call: Call, view: View, late: LateLoan) -> ArrearsRow:
     newest = find_follow_up(call, view, late.loan)
     return ArrearsRow.of(late, phone=find_contact(call, view, late.member).phone, follow_up=newest)
+
+
+def _walk_missing_cover(view: View, asset: int, today: int) -> Iterator[MissingCoverRow]:
+    for key, row in MISSING_COVER.scan(view):
+        (number,) = MISSING_COVER.parts(key)
+        loan, principal = get_loan(view, number), get_state(view, number).principal_out
+        product = get_product(view, loan.product)
+        missing = count_missing(view, SecurityRules.after(view), number, loan, product, principal, today)
+        if missing and product.asset == asset:
+            yield MissingCoverRow(number, loan.member, row.day, str(missing), str(principal))
 
 
 def _sum_bands(late: list[LateLoan]) -> list[ArrearsBand]:

@@ -12,6 +12,7 @@ import { appraisalCard, isApplication } from './appraisal.js';
 import { arrearsCard, arrearsList, loadArrears } from './arrears.js';
 import { bookPage, loadBook, readsLoanFiles } from './book.js';
 import { loanFile } from './file.js';
+import { missingCoverCard } from './missing_cover.js';
 
 /** The application that is open without being named in the route. It stays, so a reason never meets another. */
 let suggested = null;
@@ -47,7 +48,7 @@ async function openLoan({ loan }) {
 export function view({ applications, arrears, file, book }) {
   if (book) return bookPage(book);
   if (!applications) return loanFile(file);
-  const cards = [applicationsCard(applications, file?.loan.loan), arrearsCard(arrears)];
+  const cards = [applicationsCard(applications, file?.loan.loan), missingCoverCard(arrears), arrearsCard(arrears)];
   return [
     head(
       t('staff.menu.loans'),

@@ -47,6 +47,7 @@ class Twin(Office):
         for payment in sorted(payments):
             steps[payment.day + lag].append(partial(self.enter, payment))
         if bounced:
+            after = min(after, 7) if bounced.channel == "counter" else after  # the limit for a receipt
             steps[bounced.day].append(partial(self.enter, bounced))
             steps[bounced.day + after].append(partial(self.reverse, bounced))
         for day in sorted({*steps, LAST_DAY}):

@@ -2,6 +2,7 @@
 
 from dataclasses import replace
 
+from protocol.contracts.lending.take_over import take_over_lien
 from protocol.builtins import REGISTRY, WITHOUT_CONTROLS
 from protocol.contracts import opening
 from protocol.contracts.assets.take_over import take_over_balance, take_over_cash
@@ -73,6 +74,7 @@ def make_opening_cases(world: Newcomer) -> dict[tuple[int, int], Case]:
         gov(stop),
         gov(stop, opening.resume.instruction(1, until)),
         *[Case(as_vote(row), (), OPENING.name) for row in rows],
+        Case(as_vote(rows[4], take_over_lien.instruction(1)), (), OPENING.name),
         by(BOB, _ask_booking(10)),
         by(CAROL, treasury.approve_booking(1)),
         by(BOB, treasury.reject_booking(1)),

@@ -1,5 +1,6 @@
 """The property that a guarantor is never charged while the debtor holds money that set-off may take."""
 
+from protocol.contracts.lending.rules import LendingRules
 from protocol.contracts.ledger.accounts import CLOSED, FROZEN_BY_ORDER, FROZEN_OUT, account_key, get_account
 from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.lending.debts import is_lien_granted
@@ -20,7 +21,7 @@ def list_within_reach(view, number):
     """List the borrower's ledger accounts from which set-off may take, each with its credits so far."""
     loan = get_loan(view, number)
     asset, reserved = get_product(view, loan.product).asset, {}
-    if is_lien_granted(view, number):
+    if is_lien_granted(view, number) or LendingRules.after(view).applies_liens:
         reserved[account_key(get_member(view, loan.member).account, Chart.FREE_BALANCE, asset)] = 0
     for (saved,), account in savings.ACCOUNTS.page(view, savings.BY_MEMBER, loan.member):
         product = savings.get_product(view, account.product)

@@ -166,6 +166,15 @@ def repay(history):
             )
 
 
+@moves.add("start_autopay", "cancel_autopay", weight=2)
+def repay_automatically(history):
+    if found := _pick_loan(history, LoanStatus.ACTIVE):
+        number, _, borrower = found
+        history.call("lending.start_autopay", from_=borrower, loan=number)
+        yield history.pick(1, 40, 200) * DAY
+        history.call("lending.cancel_autopay", from_=borrower, loan=number)
+
+
 @moves.add("waive", weight=2)
 def waive(history):
     if found := _pick_loan(history, LoanStatus.ACTIVE):
@@ -293,11 +302,12 @@ def create_product(history):
     )
 
 
-@moves.add("create_product_with_options", at_first=2)
+@moves.add("create_product_with_options", "create_product_with_set_off", at_first=2)
 def create_product_with_options(history):
     pick, schedule, locks = history.pick, _draw_schedule(history), history.chance(0.5)
+    is_stated = history.has_method("lending.create_product_with_set_off") and history.chance(0.5)
     history.call(
-        "lending.create_product_with_options",
+        "lending.create_product_with_set_off" if is_stated else "lending.create_product_with_options",
         **schedule,
         **_draw_arrears(history),
         **_draw_approval(history) | ({"savings_multiple_bp": pick(10_000, 30_000)} if locks else {}),

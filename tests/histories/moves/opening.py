@@ -31,6 +31,7 @@ TAKE_OVERS = (
     "shares.take_over",
     "savings.take_over",
     "lending.take_over",
+    "lending.take_over_lien",
     "treasury.take_over_account",
     "treasury.take_over_fund",
     "treasury.take_over_line",
@@ -53,6 +54,8 @@ class OldBooks:
             self._add_member(member, address)
             self._add_savings(member, account)
             self._add_loan(member, loan)
+            if history.has_method("lending.take_over_lien") and history.chance(0.5):
+                self._add("lending.take_over_lien", loan=loan)
         for holder, role, term in self.offices:
             self._add("members.take_office", holder=holder, role=role, term_seconds=term)
         self._add_general_ledger()

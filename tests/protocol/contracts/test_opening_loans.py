@@ -5,6 +5,7 @@ from typing import Any
 
 import pytest
 
+from protocol.contracts.lending.take_over import take_over_lien
 from protocol.contracts.lending.errors import LendingError
 from protocol.contracts.lending.posting import load_book
 from protocol.contracts.lending.records import LoanStatus
@@ -279,3 +280,16 @@ def live_twice(random: Random) -> bool:
 
 def test_a_loan_goes_on_like_its_twin_whatever_a_product_says() -> None:
     assert sum(live_twice(Random(seed)) for seed in range(PAIRS)) > PAIRS // 2
+
+
+@pytest.mark.parametrize("allows_set_off", [True, False])
+def test_the_current_account_pays_at_once_if_the_contract_says_so_and_always_before_savings(allows_set_off):
+    world = Newcomer({"rates": (0,)}, CUT_OVER, CURRENT, enforce_days=55)
+    calls = [*PEOPLE, deposit(1, 1, 50_000), loan(1, 1, ROWS, start=days_from_date(2026, 3, 13))]
+    calls += [take_over_lien.instruction(1)] if allows_set_off else []
+    world.load(balance_with_cash(*calls, totals={1110: 60_000, 2020: -50_000}))
+    world.ok(world.cash_in(ALICE, 900_000))
+    world.go_to(CUT_OVER + 2)
+    assert world.now(1).due == (0 if allows_set_off else 21_100)
+    world.go_to(CUT_OVER + 7)
+    assert (world.now(1).due, world.ask("savings", "account", 1).balance) == (0, 50_000)

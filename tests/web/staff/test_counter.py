@@ -42,7 +42,7 @@ def test_a_loan_has_a_printed_application_and_a_witnessed_agreement(office):
     teller.sign("Apply for 5,000.00")
     application = teller.printed()
     assert all(text in application for text in ("Loan application", "Tumaini Wambiro", "a cow"))
-    teller.click("View loan offer")
+    teller.click("Automatic, until I cancel it", "View loan offer")
     witness(teller, manager, "Accept the terms of loan 1", "Tumaini Wambiro")
     teller.sign()
     agreement = teller.printed()
@@ -50,6 +50,12 @@ def test_a_loan_has_a_printed_application_and_a_witnessed_agreement(office):
         text in agreement for text in ("Loan agreement", "5,000.00", "Instalment", "Witness: Neema Mutwendo")
     )
     assert read_shillings(coop, member) == 9_950
+
+    assert "automatically from the current account" in agreement and "hold your balances" in agreement
+    teller.click("Cancel automatic repayment")
+    teller.sign("Cancel the automatic repayment of loan 1")
+    assert "Witness" not in teller.printed()
+    teller.see("Start automatic repayment")
 
     teller.click("Ask to reschedule")
     teller.fill("New number of instalments", 10)

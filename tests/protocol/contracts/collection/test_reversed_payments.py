@@ -1,0 +1,57 @@
+"""What a member owes in account 1630 is a debt like the others."""
+
+from tests.protocol.contracts.collection.defaults import SHORT, defaulted, find_referral
+
+
+def owe(coop, amount=30_000_00):
+    row = entry(coop, amount, "MEMBER", coop.number[coop.ada])
+    spend(coop, coop.ada)
+    bounce(coop, row)
+
+
+def test_a_claim_refers_an_application_and_reaches_savings_after_30_days():
+    coop, ada, *_ = sacco()
+    account = save(coop, ada, 40_000_00)
+    owe(coop)
+    keep_gas_case(coop, Case((lending.collect_debts(actor=NONE),), system="sched:lending"))
+    assert find_referral(coop, ada) == "lending.reversed_payments"
+    go_to(coop, "2026-07-14")
+    assert saved(coop, account).balance == 40_000_00
+    go_to(coop, "2026-07-15")
+    assert (total(coop, 1630), total(coop, 1190), saved(coop, account).balance) == (0, 0, 10_000_00)
+    assert not list(DEBTORS_JOB.scan(View(coop.state)))
+
+
+def test_the_allowance_follows_the_age_and_the_amount_of_a_claim():
+    coop, ada, *_ = sacco()
+    owe(coop)
+    for day, allowance in (("07-15", 0), ("07-16", 10_500_00)):
+        go_to(coop, f"2026-{day}")
+        assert total(coop, 5030) == -total(coop, 1190) == allowance
+    entry(coop, 10_000_00, "MEMBER", coop.number[ada])
+    coop.run(seconds=(day_of("2027-06-15") - coop.today) * DAY)
+    assert total(coop, 1190) == -7_000_00
+    go_to(coop, "2027-06-16")
+    assert total(coop, 1190) == -20_000_00
+    give(coop, ada, 20_000_00)
+    go_to(coop, "2027-06-17")
+    assert [total(coop, one) for one in (1630, 1190, 5030)] == [0, 0, 0]
+
+
+def test_a_reversed_payment_ranks_before_arrears():
+    coop, ada, *_ = sacco()
+    loan = borrow(coop, ada, SHORT, 3)
+    owe(coop, 5_000_00)
+    go_to(coop, "2026-07-18")
+    give(coop, ada, 8_000_00)
+    go_to(coop, "2026-07-19")
+    assert (total(coop, 1630), state(coop, loan).due) == (0, 7_300_00)
+
+
+def test_charges_rank_after_guarantors():
+    coop, ada, bo = defaulted()
+    charging.decide(coop, Occasion.MONTH, Price(flat=200_00))
+    go_to(coop, "2026-12-02")
+    entry(coop, 31_550_00, "MEMBER", coop.number[ada])
+    go_to(coop, "2026-12-09")
+    assert (current(coop, bo), current(coop, ada)) == (31_500_00, 0)

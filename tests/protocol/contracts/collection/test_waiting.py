@@ -1,0 +1,72 @@
+"""Collection waits for an estate and for the bank, but not without end."""
+
+from tests.protocol.contracts.collection.defaults import SHORT, guarantee
+
+
+def test_an_insurer_pays_off_the_loan_of_a_frozen_estate_and_can_take_that_back():
+    coop, ada, *_ = sacco()
+    loan, pledged = guarantee(coop, 120_000_00, 12, 120_000_00)
+    report_death(coop, ada)
+    go_to(coop, "2026-07-15")
+    row = entry(coop, 121_300_00, "LOAN", loan)
+    go_to(coop, "2026-07-22")
+    assert (status(coop, loan), saved(coop, pledged).locked, current(coop, ada)) == ("closed", 0, 100_00)
+    bounce(coop, row)
+    assert (total(coop, 1110), total(coop, 1630), current(coop, ada)) == (120_000_00, 0, 0)
+    assert is_frozen(View(coop.state), account_key(ada.address, Chart.FREE_BALANCE, 1))
+
+
+def test_an_estate_that_nobody_opens_pays_after_180_days_and_before_the_guarantor():
+    coop, ada, *_ = sacco()
+    own = save(coop, ada, 40_000_00)
+    loan, pledged = guarantee(coop, 120_000_00, 12, 120_000_00)
+    give(coop, ada, 20_000_00)
+    report_death(coop, ada)
+    go_to(coop, "2026-12-11")
+    assert (saved(coop, own).balance, current(coop, ada)) == (40_000_00, 20_000_00)
+    go_to(coop, "2026-12-12")
+    assert (status(coop, loan), saved(coop, own).balance, current(coop, ada)) == ("closed", 0, 0)
+    assert saved(coop, pledged).balance == 60_000_00 - 5_000_00 - 630_00, "27 days of the sixth month's 700.00"
+    assert is_frozen(View(coop.state), account_key(ada.address, Chart.FREE_BALANCE, 1))
+
+
+def quick_product(coop):
+    return loan_product(coop, no_income_after="31 days", enforced_after="30 days", written_off_after="40 days")
+
+
+def reconcile(coop):
+    entry(coop, 1_00, "MEMBER", coop.number[coop.shop], str(date(1970, 1, 1) + timedelta(coop.today - 1)))
+
+
+def test_a_charge_off_waits_for_the_statement_for_at_most_35_days_and_a_guarantor_does_not():
+    coop, *_ = sacco()
+    loan, pledged = guarantee(coop, pledge=100_00, product=quick_product(coop))
+    go_to(coop, "2026-08-26")
+    assert (status(coop, loan), saved(coop, pledged).balance) == ("active", 0)
+    told = coop.fork()
+    reconcile(told)
+    go_to(told, "2026-08-27")
+    assert status(told, loan) == "charged off"
+    go_to(coop, "2026-09-27")
+    assert status(coop, loan) == "active"
+    go_to(coop, "2026-09-28")
+    assert status(coop, loan) == "charged off"
+
+
+def test_a_sale_and_the_boards_write_off_wait_for_the_statement():
+    coop, ada, *_ = sacco()
+    loan = leavers.apply(coop, ada, SHORT, quick_product(coop), 3)
+    piece = coop.do(ada, c("security.pledge_document", ada, loan, DOC))
+    coop.checked(coop.valuer, c("security.value", loan, piece, 60_000_00, DOC))
+    coop.do(ada, c("lending.decide", loan))
+    assert leavers.accept(coop, ada, loan).is_ok
+    spend(coop, ada)
+    go_to(coop, "2026-08-16")
+    assert list_collateral(View(coop.state), loan)[0][1].state == CollateralState.PLEDGED
+    refused = coop.request(coop.committee[0], c("lending.write_off", loan, DOC))
+    assert refused.reason.rule == "lending.waits_for_bank"
+    reconcile(coop)
+    go_to(coop, "2026-08-17")
+    assert list_collateral(View(coop.state), loan)[0][1].state == CollateralState.FOR_SALE
+    write_off(coop, loan)
+    assert status(coop, loan) == "charged off"

@@ -47,8 +47,9 @@ def test_they_take_the_board_or_the_vote_that_decides_products():
 
 def test_a_product_with_options_has_a_gas_case():
     coop = staffed()
-    values = map(literal, (*to_value(coop.read(query_product.question(1)).terms), *to_value(NO_OPTIONS)))
+    values = [*map(literal, (*to_value(coop.read(query_product.question(1)).terms), *to_value(NO_OPTIONS)))]
     keep_gas_case(coop, gov(lending.create_product_with_options(*values, actor=NO_ACTOR)))
+    keep_gas_case(coop, gov(lending.create_product_with_set_off(*values, False, actor=NO_ACTOR)))
 
 
 @pytest.mark.parametrize(

@@ -1,7 +1,68 @@
-"""Loans that are not repaid, in the co-op of `usual_loan.py`."""
+"""A SACCO on 15 June 2026 whose members do not repay. Its terms are those of `usual_loan.py`."""
+
+from functools import cache
+
+from tests.protocol.contracts.loan_history.usual_loan import give, save, spend
+
+from node.backoffice.terms.products import LOAN, SAVINGS
+from protocol.contracts.lending.records import LoanStatus
+from tests.protocol.contracts.bank import banked as bank
+from tests.protocol.contracts.loan_coop import PLAIN, go_to
+from tests.protocol.contracts.settlement import leavers
+from tests.protocol.founded import DAY, DOC, c
 
 SHORT = 30_000_00
 """The principal of a loan over three months. On day 95, 18 October, it owes 31,500.00."""
+
+
+@cache
+def _open():
+    coop = bank.banked()
+    coop.ada, coop.bo, coop.cy, coop.shop = coop.members[20:24]
+    coop.plain = loan_product(coop)
+    coop.no_interest = leavers.offer(coop, SAVINGS, like="book", name="No Interest", rate="0 %")
+    go_to(coop, "2026-06-15")
+    for one in (coop.ada, coop.bo, coop.cy):
+        spend(coop, one)
+    return coop
+
+
+def sacco():
+    """Return the co-op and Ada, Bo and Cy, who have shares of 2,500.00 and nothing else."""
+    coop = _open().fork()
+    return coop, coop.ada, coop.bo, coop.cy
+
+
+def loan_product(coop, **keys):
+    return leavers.offer(coop, LOAN, **PLAIN | keys)
+
+
+def borrow(coop, who, principal=120_000_00, rows=12, product=None, guarantees=()):
+    """Take a loan and spend it."""
+    loan = leavers.borrow(coop, who, principal, product or coop.plain, rows, guarantees)
+    spend(coop, who)
+    return loan
+
+
+def repay(coop, who, loan, amount):
+    give(coop, who, amount)
+    coop.do(who, c("lending.repay", who, loan, amount))
+
+
+def write_off(coop, loan):
+    coop.checked(coop.committee[0], c("lending.write_off", loan, DOC))
+
+
+def saved(coop, account):
+    return coop.ask("savings", "account", account)
+
+
+def state(coop, loan):
+    return coop.ask("lending", "state", loan)
+
+
+def status(coop, loan):
+    return LoanStatus.words()[coop.ask("lending", "loan", loan).status]
 
 
 def guarantee(coop, principal=SHORT, rows=3, pledge=40_000_00, product=None):

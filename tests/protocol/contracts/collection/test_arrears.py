@@ -4,7 +4,31 @@ The short loan has instalments of 10,300.00, 10,200.00 and 10,100.00 from 15 Jul
 5.00 a day from the 20th on.
 """
 
-from tests.protocol.contracts.collection.defaults import SHORT, measure_night
+import pytest
+from tests.protocol.contracts.bank.late_statements import bounce, post
+from tests.protocol.contracts.loan_history.usual_loan import give, save, spend
+
+from protocol.contracts.deferrals import list_deferred
+from protocol.contracts.lending import arrears
+from protocol.errors import Code
+from protocol.vm.context import fail
+from protocol.vm.view import View
+from tests.bench.gas_cases import by, keep_gas_case
+from tests.protocol.calls import lending
+from tests.protocol.contracts.bank import payroll_coop
+from tests.protocol.contracts.collection.defaults import (
+    SHORT,
+    borrow,
+    loan_product,
+    measure_night,
+    sacco,
+    saved,
+    state,
+    status,
+)
+from tests.protocol.contracts.loan_coop import day_of, go_to
+from tests.protocol.contracts.settlement.leavers import balance
+from tests.protocol.founded import DAY, c
 
 
 @pytest.mark.parametrize("way", ["a day early at the bank", "twelve days early", "from a member"])
@@ -16,7 +40,7 @@ def test_money_that_came_early_pays_each_instalment_without_a_penalty(way):
         if way == "from a member":
             give(coop, ada, row.principal + row.interest)
         else:
-            entry(coop, row.principal + row.interest, "MEMBER", coop.number[ada])
+            post(coop, row.principal + row.interest, "MEMBER", coop.number[ada])
     go_to(coop, "2026-09-19")
     assert (status(coop, loan), state(coop, loan).penalty_charged) == ("closed", 0)
 
@@ -26,29 +50,36 @@ def test_nothing_is_taken_within_the_grace_and_later_money_pays_for_its_own_day(
     loan = borrow(coop, ada, SHORT, 3)
     give(coop, ada, 4_300_00)
     go_to(coop, "2026-07-18")
-    assert current(coop, ada) == 4_300_00
+    assert balance(coop, ada) == 4_300_00
     go_to(coop, "2026-07-19")
-    assert (current(coop, ada), state(coop, loan).due, state(coop, loan).notices) == (0, 6_000_00, 1)
+    assert (balance(coop, ada), state(coop, loan).due, state(coop, loan).notices) == (0, 6_000_00, 1)
     go_to(coop, "2026-07-24")
     give(coop, ada, 50_000_00)
     go_to(coop, "2026-07-25")
-    assert (current(coop, ada), state(coop, loan).due) == (50_000_00 - 6_000_00 - 5 * 3_00, 0)
+    assert (balance(coop, ada), state(coop, loan).due) == (50_000_00 - 6_000_00 - 5 * 3_00, 0)
 
 
 def test_a_product_without_set_off_holds_nothing_but_is_enforced_from_the_current_account_first():
     coop, ada, bo, _ = sacco()
-    product, own, pledged = loan_product(coop, set_off=False), save(coop, ada, 5_000_00), save(coop, bo, SHORT)
+    product, own, pledged = (
+        loan_product(coop, set_off=False),
+        save(coop, ada, 5_000_00),
+        save(coop, bo, SHORT),
+    )
     loan = borrow(coop, ada, SHORT, 3, product, [(bo, pledged, SHORT)])
     assert [coop.ask("lending", "set_off", one) for one in (coop.plain, product)] == [True, False]
     give(coop, ada, 9_000_00)
     go_to(coop, "2026-07-25")
-    assert current(coop, ada) == 9_000_00
+    assert balance(coop, ada) == 9_000_00
     spend(coop, ada)
     give(coop, ada, 50_000_00)
     go_to(coop, "2026-10-17")
-    assert current(coop, ada) == 50_000_00
+    assert balance(coop, ada) == 50_000_00
     go_to(coop, "2026-10-18")
-    assert (status(coop, loan), current(coop, ada)) == ("closed", 50_000_00 - 30_600_00 - (90 + 59 + 28) * 5_00)
+    assert (status(coop, loan), balance(coop, ada)) == (
+        "closed",
+        50_000_00 - 30_600_00 - (90 + 59 + 28) * 5_00,
+    )
     assert (saved(coop, own).balance, saved(coop, pledged).balance) == (5_000_00, SHORT)
 
 
@@ -60,7 +91,7 @@ def test_without_set_off_only_the_withdrawn_savings_that_the_lien_holds_are_appl
     give(coop, ada, 9_000_00)
     coop.do(ada, c("savings.withdraw", ada, own, 2_300_00))
     go_to(coop, "2026-07-22")
-    assert (current(coop, ada), state(coop, loan).principal_out) == (9_000_00, 28_000_00)
+    assert (balance(coop, ada), state(coop, loan).principal_out) == (9_000_00, 28_000_00)
     spend(coop, ada)
 
 
@@ -73,19 +104,19 @@ def test_automatic_repayment_pays_from_the_due_day_on_until_the_borrower_cancels
     coop.do(ada, c("lending.start_autopay", ada, loan))
     give(coop, ada, 4_300_00)
     go_to(coop, "2026-07-14")
-    assert current(coop, ada) == 4_300_00
+    assert balance(coop, ada) == 4_300_00
     go_to(coop, "2026-07-15")
-    assert (current(coop, ada), state(coop, loan).due) == (0, 6_000_00)
+    assert (balance(coop, ada), state(coop, loan).due) == (0, 6_000_00)
     give(coop, ada, 20_000_00)
     go_to(coop, "2026-07-16")
-    assert (current(coop, ada), state(coop, loan).due) == (14_000_00, 0)
+    assert (balance(coop, ada), state(coop, loan).due) == (14_000_00, 0)
     keep_gas_case(coop, by(ada, lending.cancel_autopay(ada, loan)))
     coop.do(ada, c("lending.cancel_autopay", ada, loan))
     go_to(coop, "2026-08-21")
-    assert current(coop, ada) == 14_000_00
+    assert balance(coop, ada) == 14_000_00
     coop.do(ada, c("lending.start_autopay", ada, loan))
     go_to(coop, "2026-08-22")
-    assert current(coop, ada) == 14_000_00 - 10_200_00 - 2 * 5_00
+    assert balance(coop, ada) == 14_000_00 - 10_200_00 - 2 * 5_00
 
 
 def test_what_an_employer_has_deducted_is_not_taken_again():
@@ -99,7 +130,7 @@ def test_what_an_employer_has_deducted_is_not_taken_again():
     payroll_coop.remit(coop, [(ada, 8_000_00)])
     give(coop, ada, 20_000_00)
     go_to(coop, "2026-07-25")
-    assert current(coop, ada) == 20_000_00 - 2_300_00
+    assert balance(coop, ada) == 20_000_00 - 2_300_00
 
 
 def test_a_failed_set_off_is_reported_and_tried_again(monkeypatch):
@@ -119,7 +150,7 @@ def test_a_quiet_night_costs_the_same_however_many_owe():
     for count in (1, 5):
         coop, *_ = sacco()
         for one in coop.members[24 : 24 + count]:
-            loan, row = borrow(coop, one, SHORT, 3), entry(coop, 1_000_00, "MEMBER", coop.number[one])
+            loan, row = borrow(coop, one, SHORT, 3), post(coop, 1_000_00, "MEMBER", coop.number[one])
             coop.do(one, c("lending.start_autopay", one, loan))
             spend(coop, one)
             bounce(coop, row)

@@ -1,29 +1,53 @@
 """The debtor's money pays before a guarantor's, and repays a guarantor who has paid."""
 
-from tests.protocol.contracts.collection.defaults import SHORT, defaulted, find_referral, guarantee
+import pytest
+from tests.protocol.contracts.bank.late_statements import bounce, post
+from tests.protocol.contracts.loan_history.usual_loan import give, save
+
+from protocol.contracts.shares.rules import SharesRules
+from tests.protocol.contracts.bank.banked import total
+from tests.protocol.contracts.collection.defaults import (
+    SHORT,
+    borrow,
+    defaulted,
+    find_referral,
+    guarantee,
+    repay,
+    sacco,
+    saved,
+    state,
+    status,
+    write_off,
+)
+from tests.protocol.contracts.loan_coop import go_to
+from tests.protocol.contracts.settlement import leavers
+from tests.protocol.contracts.settlement.leavers import balance
+from tests.protocol.founded import c
 
 
 def test_money_that_reaches_the_defaulter_is_held_and_repays_the_guarantor_in_the_night():
     coop, ada, bo = defaulted()
     give(coop, ada, 50_000_00)
-    assert coop.send(ada, c("assets.transfer", ada, coop.shop, 1, 18_500_01, None)).reason.rule == "lending.lien"
+    assert (
+        coop.send(ada, c("assets.transfer", ada, coop.shop, 1, 18_500_01, None)).reason.rule == "lending.lien"
+    )
     assert find_referral(coop, ada) == "lending.loans_paid_by_guarantors"
     go_to(coop, "2026-10-20")
-    assert (current(coop, bo), current(coop, ada)) == (31_500_00, 18_500_00)
+    assert (balance(coop, bo), balance(coop, ada)) == (31_500_00, 18_500_00)
     borrow(coop, ada, 5_000_00, 3)
 
 
 def test_a_guarantor_is_repaid_from_outside_money_only_once_it_has_cleared():
     coop, ada, bo = defaulted()
     give(coop, ada, 1_500_00)
-    row = entry(coop, 50_000_00, "MEMBER", coop.number[ada])
+    row = post(coop, 50_000_00, "MEMBER", coop.number[ada])
     go_to(coop, "2026-10-25")
-    assert current(coop, bo) == 1_500_00
+    assert balance(coop, bo) == 1_500_00
     bounced = coop.fork()
     bounce(bounced, row)
     for world, repaid in ((coop, 31_500_00), (bounced, 1_500_00)):
         go_to(world, "2026-10-26")
-        assert (current(world, bo), total(world, 1630)) == (repaid, 0)
+        assert (balance(world, bo), total(world, 1630)) == (repaid, 0)
 
 
 def test_after_a_write_off_the_co_op_is_paid_at_once_and_the_guarantor_after_clearing():
@@ -31,12 +55,12 @@ def test_after_a_write_off_the_co_op_is_paid_at_once_and_the_guarantor_after_cle
     loan, _ = guarantee(coop, pledge=10_000_00)
     go_to(coop, "2026-08-20")
     write_off(coop, loan)
-    entry(coop, 40_000_00, "LOAN", loan)
+    post(coop, 40_000_00, "LOAN", loan)
     go_to(coop, "2026-08-26")
     claim = coop.ask("lending", "claim", loan)
-    assert (claim.recovered, current(coop, bo)) == (claim.owed, 0)
+    assert (claim.recovered, balance(coop, bo)) == (claim.owed, 0)
     go_to(coop, "2026-08-27")
-    assert (status(coop, loan), current(coop, bo)) == ("recovered", 10_000_00)
+    assert (status(coop, loan), balance(coop, bo)) == ("recovered", 10_000_00)
 
 
 def test_savings_that_have_become_free_repay_the_guarantor_after_30_days():
@@ -48,10 +72,10 @@ def test_savings_that_have_become_free_repay_the_guarantor_after_30_days():
     go_to(coop, "2026-10-19")
     repay(coop, cy, other, state(coop, other).payoff)
     go_to(coop, "2026-11-16")
-    assert current(coop, bo) == 0
+    assert balance(coop, bo) == 0
     go_to(coop, "2026-11-17")
     # Cy's four instalments of 833.33 had freed as much of Ada's savings before Bo was called.
-    assert (saved(coop, own).balance, current(coop, bo)) == (8_500_00, 31_500_00 - 4 * 833_33)
+    assert (saved(coop, own).balance, balance(coop, bo)) == (8_500_00, 31_500_00 - 4 * 833_33)
 
 
 def test_the_exit_settlement_repays_the_guarantor():
@@ -61,14 +85,14 @@ def test_the_exit_settlement_repays_the_guarantor():
     give(coop, ada, 50_000_00)
     assert leavers.plan(coop, ada).free == 18_500_00
     coop.do(ada, c("settlement.settle", ada, ()))
-    assert (current(coop, bo), current(coop, ada)) == (31_500_00, 18_500_00)
+    assert (balance(coop, bo), balance(coop, ada)) == (31_500_00, 18_500_00)
 
 
 def test_the_shares_of_a_defaulter_who_leaves_go_to_the_guarantor():
     coop, ada, bo = defaulted()
     coop.do(ada, c("members.exit", ada), c("shares.request", ada, 1, 5))
     go_to(coop, "2026-10-22")
-    assert (current(coop, bo), current(coop, ada)) == (2_500_00, 0)
+    assert (balance(coop, bo), balance(coop, ada)) == (2_500_00, 0)
     assert coop.send(ada, c("members.leave", ada)).reason.rule == "members.obligation"
 
 
@@ -92,7 +116,7 @@ def test_shares_wait_for_the_running_loan_of_a_member_who_leaves_and_hold_up_nob
         coop.do(bo, c("shares.request", bo, 1, 5))
     coop.do(ada, c("shares.request", ada, 1, 5))
     go_to(coop, "2026-06-18")
-    assert (current(coop, ada), current(coop, bo)) == (2_500_00, 0)
+    assert (balance(coop, ada), balance(coop, bo)) == (2_500_00, 0)
     repay(coop, bo, loan, state(coop, loan).payoff)
     go_to(coop, "2026-06-20")
-    assert current(coop, bo) == 2_500_00
+    assert balance(coop, bo) == 2_500_00

@@ -1,10 +1,32 @@
 """What a member owes in account 1630 is a debt like the others."""
 
-from tests.protocol.contracts.collection.defaults import SHORT, defaulted, find_referral
+from tests.protocol.contracts.bank.late_statements import bounce, post
+from tests.protocol.contracts.loan_history.usual_loan import give, save, spend
+
+from protocol.contracts.charging.records import Occasion, Price
+from protocol.contracts.lending.debtors_job import DEBTORS_JOB
+from protocol.vm.view import View
+from tests.bench.gas_cases import Case, keep_gas_case
+from tests.protocol.calls import lending
+from tests.protocol.contracts.bank.banked import total
+from tests.protocol.contracts.charges import charging
+from tests.protocol.contracts.collection.defaults import (
+    SHORT,
+    borrow,
+    defaulted,
+    find_referral,
+    sacco,
+    saved,
+    state,
+)
+from tests.protocol.contracts.loan_coop import day_of, go_to
+from tests.protocol.contracts.settlement.leavers import balance
+from tests.protocol.founded import DAY
+from tests.protocol.ledger_world import NONE
 
 
 def owe(coop, amount=30_000_00):
-    row = entry(coop, amount, "MEMBER", coop.number[coop.ada])
+    row = post(coop, amount, "MEMBER", coop.number[coop.ada])
     spend(coop, coop.ada)
     bounce(coop, row)
 
@@ -28,7 +50,7 @@ def test_the_allowance_follows_the_age_and_the_amount_of_a_claim():
     for day, allowance in (("07-15", 0), ("07-16", 10_500_00)):
         go_to(coop, f"2026-{day}")
         assert total(coop, 5030) == -total(coop, 1190) == allowance
-    entry(coop, 10_000_00, "MEMBER", coop.number[ada])
+    post(coop, 10_000_00, "MEMBER", coop.number[ada])
     coop.run(seconds=(day_of("2027-06-15") - coop.today) * DAY)
     assert total(coop, 1190) == -7_000_00
     go_to(coop, "2027-06-16")
@@ -50,8 +72,8 @@ def test_a_reversed_payment_ranks_before_arrears():
 
 def test_charges_rank_after_guarantors():
     coop, ada, bo = defaulted()
-    charging.decide(coop, Occasion.MONTH, Price(flat=200_00))
+    charging.decide(coop, Occasion.MONTH, Price(200_00))
     go_to(coop, "2026-12-02")
-    entry(coop, 31_550_00, "MEMBER", coop.number[ada])
+    post(coop, 31_550_00, "MEMBER", coop.number[ada])
     go_to(coop, "2026-12-09")
-    assert (current(coop, bo), current(coop, ada)) == (31_500_00, 0)
+    assert (balance(coop, bo), balance(coop, ada)) == (31_500_00, 0)

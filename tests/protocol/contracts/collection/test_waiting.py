@@ -1,6 +1,32 @@
 """Collection waits for an estate and for the bank, but not without end."""
 
-from tests.protocol.contracts.collection.defaults import SHORT, guarantee
+from tests.protocol.contracts.bank.late_statements import bounce, post
+from tests.protocol.contracts.loan_history.usual_loan import give, save, spend
+
+from protocol.contracts.ledger.accounts import account_key
+from protocol.contracts.ledger.chart import Chart
+from protocol.contracts.lending.set_off import is_frozen
+from protocol.contracts.security.records import CollateralState, list_collateral
+from protocol.vm.view import View
+from tests.protocol.contracts.bank import banked as bank
+from tests.protocol.contracts.bank.banked import total
+from tests.protocol.contracts.collection.defaults import (
+    SHORT,
+    guarantee,
+    loan_product,
+    sacco,
+    saved,
+    status,
+    write_off,
+)
+from tests.protocol.contracts.loan_coop import go_to
+from tests.protocol.contracts.settlement import leavers
+from tests.protocol.contracts.settlement.leavers import balance
+from tests.protocol.founded import DOC, c
+
+
+def report_death(coop, who):
+    coop.checked(coop.registrar, c("members.report_death", coop.number[who], DOC))
 
 
 def test_an_insurer_pays_off_the_loan_of_a_frozen_estate_and_can_take_that_back():
@@ -8,11 +34,11 @@ def test_an_insurer_pays_off_the_loan_of_a_frozen_estate_and_can_take_that_back(
     loan, pledged = guarantee(coop, 120_000_00, 12, 120_000_00)
     report_death(coop, ada)
     go_to(coop, "2026-07-15")
-    row = entry(coop, 121_300_00, "LOAN", loan)
+    row = post(coop, 121_300_00, "LOAN", loan)
     go_to(coop, "2026-07-22")
-    assert (status(coop, loan), saved(coop, pledged).locked, current(coop, ada)) == ("closed", 0, 100_00)
+    assert (status(coop, loan), saved(coop, pledged).locked, balance(coop, ada)) == ("closed", 0, 100_00)
     bounce(coop, row)
-    assert (total(coop, 1110), total(coop, 1630), current(coop, ada)) == (120_000_00, 0, 0)
+    assert (total(coop, 1110), total(coop, 1630), balance(coop, ada)) == (120_000_00, 0, 0)
     assert is_frozen(View(coop.state), account_key(ada.address, Chart.FREE_BALANCE, 1))
 
 
@@ -23,19 +49,23 @@ def test_an_estate_that_nobody_opens_pays_after_180_days_and_before_the_guaranto
     give(coop, ada, 20_000_00)
     report_death(coop, ada)
     go_to(coop, "2026-12-11")
-    assert (saved(coop, own).balance, current(coop, ada)) == (40_000_00, 20_000_00)
+    assert (saved(coop, own).balance, balance(coop, ada)) == (40_000_00, 20_000_00)
     go_to(coop, "2026-12-12")
-    assert (status(coop, loan), saved(coop, own).balance, current(coop, ada)) == ("closed", 0, 0)
-    assert saved(coop, pledged).balance == 60_000_00 - 5_000_00 - 630_00, "27 days of the sixth month's 700.00"
+    assert (status(coop, loan), saved(coop, own).balance, balance(coop, ada)) == ("closed", 0, 0)
+    assert saved(coop, pledged).balance == 60_000_00 - 5_000_00 - 630_00, (
+        "27 days of the sixth month's 700.00"
+    )
     assert is_frozen(View(coop.state), account_key(ada.address, Chart.FREE_BALANCE, 1))
 
 
 def quick_product(coop):
-    return loan_product(coop, no_income_after="31 days", enforced_after="30 days", written_off_after="40 days")
+    return loan_product(
+        coop, no_income_after="31 days", enforced_after="30 days", written_off_after="40 days"
+    )
 
 
 def reconcile(coop):
-    entry(coop, 1_00, "MEMBER", coop.number[coop.shop], str(date(1970, 1, 1) + timedelta(coop.today - 1)))
+    bank.import_rows(coop, [], last_day=coop.today - 1)
 
 
 def test_a_charge_off_waits_for_the_statement_for_at_most_35_days_and_a_guarantor_does_not():

@@ -13,16 +13,16 @@ from tests.protocol.ledger_world import person
 
 @pytest.fixture(scope="module")
 def founded(tmp_path_factory):
-    coop = found(tmp_path_factory.mktemp("collection") / "store", is_staffed=True, form=2)
-    coop.product, coop.on_demand = create(coop, "lending", TERMS), create(coop, "savings", SAVINGS)
-    coop.friend = person("m0")
-    yield coop
-    coop.chain.store.close()
+    return found(tmp_path_factory.mktemp("collection") / "store", is_staffed=True, form=2)
 
 
 @pytest.fixture
 def town(founded, tmp_path, monkeypatch):
-    yield from open_town(founded, tmp_path, monkeypatch)
+    for town in open_town(founded, tmp_path, monkeypatch):
+        coop = town.coop
+        coop.product, coop.on_demand = create(coop, "lending", TERMS), create(coop, "savings", SAVINGS)
+        coop.friend = person("m0")
+        yield town
 
 
 def test_automatic_repayment_is_offered_with_the_loan_and_cancelled_with_its_standing_orders(town):

@@ -51,7 +51,7 @@ def test_a_guarantor_is_repaid_from_outside_money_only_once_it_has_cleared():
 
 
 def test_after_a_write_off_the_co_op_is_paid_at_once_and_the_guarantor_after_clearing():
-    coop, ada, bo, _ = sacco()
+    coop, _, bo, _ = sacco()
     loan, _ = guarantee(coop, pledge=10_000_00)
     go_to(coop, "2026-08-20")
     write_off(coop, loan)
@@ -93,7 +93,7 @@ def test_the_shares_of_a_defaulter_who_leaves_go_to_the_guarantor():
     coop.do(ada, c("members.exit", ada), c("shares.request", ada, 1, 5))
     go_to(coop, "2026-10-22")
     assert (balance(coop, bo), balance(coop, ada)) == (2_500_00, 0)
-    assert coop.send(ada, c("members.leave", ada)).reason.rule == "members.obligation"
+    assert coop.send(ada, c("members.leave", coop.number[ada])).reason.rule == "members.obligation"
 
 
 def test_an_advance_on_another_loan_pays_as_much_as_is_needed():

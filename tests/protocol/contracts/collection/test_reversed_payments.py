@@ -76,4 +76,4 @@ def test_charges_rank_after_guarantors():
     go_to(coop, "2026-12-02")
     post(coop, 31_550_00, "MEMBER", coop.number[ada])
     go_to(coop, "2026-12-09")
-    assert (balance(coop, bo), balance(coop, ada)) == (31_500_00, 0)
+    assert (balance(coop, bo), balance(coop, ada)) == (31_500_00 - 200_00, 0), "Bo pays his own charge"

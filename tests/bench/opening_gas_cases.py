@@ -2,10 +2,10 @@
 
 from dataclasses import replace
 
-from protocol.contracts.lending.take_over import take_over_lien
 from protocol.builtins import REGISTRY, WITHOUT_CONTROLS
 from protocol.contracts import opening
 from protocol.contracts.assets.take_over import take_over_balance, take_over_cash
+from protocol.contracts.lending.take_over import take_over_lien
 from protocol.contracts.members.take_over import take_office
 from protocol.contracts.open_book import OPENING, Reserved, Span
 from protocol.contracts.opening_limits import NamedOffice

@@ -1,12 +1,12 @@
 """The property that a guarantor is never charged while the debtor holds money that set-off may take."""
 
-from protocol.contracts.lending.rules import LendingRules
 from protocol.contracts.ledger.accounts import CLOSED, FROZEN_BY_ORDER, FROZEN_OUT, account_key, get_account
 from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.lending.debts import is_lien_granted
 from protocol.contracts.lending.events import CollectionStep, Enforced
 from protocol.contracts.lending.product_records import get_product
 from protocol.contracts.lending.records import get_loan
+from protocol.contracts.lending.rules import LendingRules
 from protocol.contracts.members.records import get_member
 from protocol.contracts.savings import records as savings
 

@@ -20,6 +20,7 @@ from protocol.contracts.lending.arrears import collect_due, free_advances
 from protocol.contracts.lending.claims import CLAIM_GAS
 from protocol.contracts.lending.collection import set_off_claim
 from protocol.contracts.lending.debts import (
+    REVIEW,
     SAVINGS_AFTER_DAYS,
     OldClaims,
     count_recourse,
@@ -31,7 +32,7 @@ from protocol.contracts.lending.debts import (
 from protocol.contracts.lending.estates import is_pause_over, reaching_estate
 from protocol.contracts.lending.outside_payments import list_running_loans
 from protocol.contracts.lending.product_records import get_product
-from protocol.contracts.lending.records import ID, LOANS, LoanStatus, get_loan, visit_by
+from protocol.contracts.lending.records import LOANS, LoanStatus, get_loan, visit_by
 from protocol.contracts.lending.set_off import is_frozen, note_set_off, take_from_savings, touching_nobody
 from protocol.contracts.loan_debts import DEBTS, RECOURSE
 from protocol.contracts.member_claims import (
@@ -47,16 +48,11 @@ from protocol.contracts.open_book import OpeningError, check_arrived
 from protocol.params import AMOUNT_MAX
 from protocol.types import Address
 from protocol.vm.context import Context
-from protocol.vm.tables import Table
 
 DEBTOR_GAS_MAX: Final = 480_000
 """Most that one debtor may use in a night. Debts for which it is not enough wait for the next night."""
 REVIEWED_PER_RUN: Final = 200
 """Loans from before version 4 whose debts one daily run looks at."""
-
-REVIEW: Final = Table(
-    ID, 102, "debts_review", (), OldClaims, doc="How far the debts of earlier versions have been visited."
-)
 
 
 def collect_from_debtor(ctx: Context, key: bytes) -> None:

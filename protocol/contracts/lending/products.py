@@ -6,6 +6,7 @@
 from typing import Annotated
 
 from protocol.contracts.lending.book import ENFORCE_DAYS_MIN
+from protocol.contracts.lending.debts import REVIEW, OldClaims
 from protocol.contracts.lending.errors import LendingError
 from protocol.contracts.lending.events import ProductMade
 from protocol.contracts.lending.posting import open_books
@@ -28,6 +29,7 @@ from protocol.contracts.lending.product_records import (
     list_bands,
 )
 from protocol.contracts.lending.records import COUNTER, ID, ProductId
+from protocol.contracts.lending.rules import LendingRules
 from protocol.contracts.lending.terms import compute_fee
 from protocol.contracts.registry.records import DECIDERS
 from protocol.contracts.savings import records as savings
@@ -95,6 +97,8 @@ def _create(ctx: Context, product: Product) -> int:
     number = COUNTER.count_up(view, "products")
     PRODUCTS.put(view, PRODUCTS.key(number), StoredProduct(product, is_open=True))
     open_books(ctx, number, product)
+    if number == 1 and LendingRules.of(ctx).applies_liens:  # No loan can be older than this rule.
+        REVIEW.put(view, REVIEW.key(), OldClaims(is_done=True))
     ctx.emit(ProductMade(number))
     return number
 

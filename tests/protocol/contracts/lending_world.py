@@ -8,6 +8,7 @@ from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.lending import records as l
 from protocol.contracts.lending.early_payments import has_prepayments
 from protocol.contracts.lending.posting import OWN_CLASSES
+from protocol.contracts.lending.product_options import NO_OPTIONS
 from protocol.contracts.lending.product_records import DecidedBy, get_product
 from protocol.contracts.lending.queries import Offer, query_offer, query_rows
 from protocol.contracts.lending.records import LoanStatus
@@ -17,6 +18,7 @@ from protocol.finance.day_count import ACCRUAL_UNIT, DayCount, position
 from protocol.finance.provisioning import DEFAULT_TABLE
 from protocol.finance.schedule import Method, PeriodUnit
 from protocol.vm.program import literal
+from protocol.vm.records import to_value
 from protocol.vm.view import View
 from tests.protocol.calls import assets, auth, ledger, lending
 from tests.protocol.contracts.coop_world import DAY, Coop, check_books
@@ -88,7 +90,10 @@ def product(**changes: Any) -> Value:
 
 
 class Lender(Coop):
-    """A co-op with three members, a credit committee, money to lend, and one product."""
+    """A co-op with three members, a credit committee, money to lend, and one product.
+
+    The product has no set-off, so a borrower can be late although there is money in the current account.
+    """
 
     def __init__(self, money: int = 900_000, versions: dict[str, int] = CURRENT, **changes: Any) -> None:
         super().__init__(versions=versions)
@@ -99,7 +104,11 @@ class Lender(Coop):
         for who in (COMMITTEE1, COMMITTEE2):
             self.gov(auth.grant_role(who, "credit"))
         self.fund(5_000_000)
-        self.gov(product(**changes))
+        if LendingRules.of(self.running).optional_set_off:
+            values = (*{**PRODUCT, **changes}.values(), *to_value(NO_OPTIONS), False)
+            self.gov(lending.create_product_with_set_off(*map(literal, values), actor=NONE))
+        else:
+            self.gov(product(**changes))
         self.run()
 
     def fund(self, amount: int) -> None:

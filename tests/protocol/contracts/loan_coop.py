@@ -43,9 +43,9 @@ def offer_product(coop, **keys):
 
 
 def open_lender(day=None, **keys):
-    """Return a staffed co-op, on a day if one is given, with a `product` and a `borrower`."""
+    """Return a staffed co-op, on a day if one is given, with a `borrower` and a `product` without set-off."""
     coop = staffed()
-    coop.product, coop.borrower = offer_product(coop, **keys), coop.members[20]
+    coop.product, coop.borrower = offer_product(coop, **{"set_off": False} | keys), coop.members[20]
     if day:
         go_to(coop, day)
     return coop

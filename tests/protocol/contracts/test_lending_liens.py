@@ -6,6 +6,7 @@ import pytest
 
 from protocol import codec
 from protocol.contracts.ledger.liens import CREDITED, Lien, LienError
+from protocol.contracts.lending.contract import VERSION_3
 from protocol.contracts.lending.debts import OLD_CLAIMS_PER_RUN
 from protocol.contracts.lending.events import SetOff
 from protocol.contracts.lending.records import LoanStatus
@@ -49,16 +50,17 @@ def _in_arrears():
     coop.book = save(coop, lin, 100_000)
     coop.loan, coop.other = borrow(coop, lin), borrow(coop, coop.bo)
     coop.do(coop.bo, c("lending.repay", coop.bo, coop.other, 2 * INSTALMENT))
-    keep_only(coop, lin, INSTALMENT + SPARE)
+    keep_only(coop, lin)
     wait_until_late(coop, coop.loan, 3)
     assert lien_of(coop, lin) == Lien(), "there is none within the days of grace"
     coop.wait(DAY)
+    coop.do(coop.friend, pay(coop.friend, lin, INSTALMENT + SPARE))
     return coop
 
 
 @pytest.fixture
 def coop():
-    """Return a co-op in which Lin is four days late with one instalment, and holds a little more."""
+    """Return a co-op in which Lin is four days late with one instalment, and has just received more."""
     return _in_arrears().fork()
 
 
@@ -124,7 +126,7 @@ def test_set_off_ends_an_offered_guarantee_before_it_charges_a_guarantor():
     solvent.do(coop.friend, pay(coop.friend, lin, 2 * INSTALMENT))
     for one, offers in ((coop, 0), (solvent, 1)):
         wait_until_late(one, loan, 30)
-        assert (saved(one, bo), one.ask("lending", "state", loan).due) == (LOAN, 0)
+        assert (saved(one, bo), one.ask("lending", "state", loan).days_late) == (LOAN, 0)
         assert len(one.ask("security", "given", one.number[lin])) == offers
 
 
@@ -147,7 +149,6 @@ def test_the_guarantor_loses_nothing_while_the_borrower_has_money():
     wait_until_late(coop, loan, 20)
     coop.do(lin, c("savings.close", lin, book))
     assert coop.send(lin, pay(lin, coop.friend, 200_000)).code == LienError.UNDER_LIEN
-    wait_until_late(coop, loan, 29)
     coop.wait(DAY)
     taken = 200_000 - balance(coop, lin).posted
     assert (saved(coop, bo), coop.ask("lending", "state", loan).due, taken % INSTALMENT) == (LOAN, 0, 0)
@@ -156,7 +157,6 @@ def test_the_guarantor_loses_nothing_while_the_borrower_has_money():
 
 
 def test_the_daily_run_that_sets_off_does_not_become_readable_for_the_borrower(coop):
-    wait_until_late(coop, coop.loan, 29)
     done = coop.run(seconds=DAY)
     events = [event for receipt in done.job_receipts for event in receipt.events]
     assert [one.loan for one in SetOff.find_all(events)] == [coop.loan]
@@ -237,6 +237,7 @@ def test_a_debtor_who_pays_a_claim_and_leaves_on_one_day_does_not_stop_the_daily
     done = coop.run(seconds=DAY)
     assert {receipt.code for receipt in done.job_receipts} == {0}
     assert not list(CREDITED.scan(View(coop.state)))
+    keep_only(coop, coop.bo)
     wait_until_late(coop, running, 4)
     assert lien_of(coop, coop.bo).owed == INSTALMENT
 
@@ -261,12 +262,13 @@ def test_a_frozen_estate_pays_no_penalties_and_its_guarantor_waits():
     coop.wait(6 * DAY)
     assert coop.ask("lending", "state", loan).penalty_charged == 0
     coop.wait(DAY)
-    assert (coop.ask("lending", "loan", loan).status, saved(coop, bo)) == (LoanStatus.CLOSED, LOAN)
+    assert (coop.ask("lending", "state", loan).due, saved(coop, bo)) == (0, LOAN)
 
 
 def test_penalties_resume_a_week_after_a_report_of_death_is_refuted():
     coop = found(penalty_flat=500, penalty_ppm=500)
     lin, loan = coop.lin, borrow(coop, coop.lin)
+    keep_only(coop, lin)
     wait_until_late(coop, loan, 5)
     report_death(coop, lin)
     before = coop.ask("lending", "state", loan).penalty_charged
@@ -276,6 +278,7 @@ def test_penalties_resume_a_week_after_a_report_of_death_is_refuted():
     assert coop.ask("lending", "state", loan).penalty_charged == before > 0
     coop.wait(DAY)
     after = coop.ask("lending", "state", loan).penalty_charged
+    coop.do(coop.friend, pay(coop.friend, lin, SPARE))
     coop.do(lin, c("lending.repay", lin, loan, SPARE))
     coop.checked(coop.loan_officers[0], c("lending.reverse", loan, 1))
     assert coop.ask("lending", "state", loan).penalty_charged == after > before
@@ -292,12 +295,12 @@ def test_only_the_latest_frozen_periods_are_kept():
 # --- loans from before the lien
 
 
-def test_an_older_loan_leaves_the_current_account_alone_but_not_the_savings():
+def test_in_version_3_an_older_loan_leaves_the_current_account_alone_but_not_the_savings():
     bank = Lender(versions={"lending": 1}, enforce_days=30)
     bank.gov(savings_world.product(rates=(0,)))
     (book,) = bank.do(ALICE, calls.savings.open(ALICE, 1, 8_000))
     loan = bank.borrow(ALICE)
-    bank.upgrade("lending")
+    bank.take(VERSION_3)
     bank.days(40, step=2)
     before = bank.ask("assets", "balance", ALICE.address, COOP).posted
     bank.do(ALICE, calls.savings.withdraw(ALICE, book, 8_000))
@@ -314,7 +317,7 @@ def test_the_daily_run_brings_older_claims_under_the_lien():
     each = OLD_CLAIMS_PER_RUN // 2 + 1
     loans = {who: [bank.borrow(who, 2_000, 1) for _ in range(each)] for who in (ALICE, BOB)}
     bank.days(34, step=2)
-    bank.upgrade("lending")
+    bank.take(VERSION_3)
     bank.borrow(CAROL)
     bank.days(2)
     for who, numbers in loans.items():

@@ -167,8 +167,8 @@ def test_a_reversal_gives_the_history_without_that_payment(days, is_waived):
 
 
 @pytest.mark.parametrize("is_waived", [False, True])
-def test_a_second_outage_in_the_waiting_days_extends_them_but_not_a_waiver(is_waived):
-    bank = lend()
+def test_in_version_3_a_second_outage_extends_the_waiting_days_but_not_a_waiver(is_waived):
+    bank = lend(versions={"lending": 3})
     stop_for(bank, 10)
     ((first, last, _),) = list_periods(bank)
     if is_waived:
@@ -178,6 +178,16 @@ def test_a_second_outage_in_the_waiting_days_extends_them_but_not_a_waiver(is_wa
     assert list_periods(bank) == [(last + 1 if is_waived else first, bank.day + WAITING_DAYS - 1, False)]
     serve(bank, WAITING_DAYS)
     assert penalty(bank) == (for_days(bank, 11) if is_waived else FLAT + for_days(bank, 22))
+
+
+def test_a_second_outage_moves_no_end_and_spares_only_a_borrower_who_had_no_day_to_pay():
+    for first_stop, is_collected in ((4, False), (10, True)):
+        bank = lend(enforce_days=30)
+        stop_for(bank, first_stop)
+        ((_, last, _),) = list_periods(bank)
+        stop_for(bank, 40)
+        assert list_periods(bank) == [(last + 1, bank.day + WAITING_DAYS - 1, False)]
+        assert penalty(bank) > FLAT and (bank.now(1).days_late == 0) == is_collected
 
 
 def test_the_same_decision_serves_after_a_paused_daily_run():

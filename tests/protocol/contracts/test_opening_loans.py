@@ -5,10 +5,10 @@ from typing import Any
 
 import pytest
 
-from protocol.contracts.lending.take_over import take_over_lien
 from protocol.contracts.lending.errors import LendingError
 from protocol.contracts.lending.posting import load_book
 from protocol.contracts.lending.records import LoanStatus
+from protocol.contracts.lending.take_over import take_over_lien
 from protocol.contracts.members.errors import MembersError
 from protocol.contracts.security.errors import SecurityError
 from protocol.contracts.security.records import LOANS_MAX

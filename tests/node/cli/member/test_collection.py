@@ -5,7 +5,18 @@ import pytest
 from node.backoffice.accounting.source import Options
 from node.cli.operator.export import write_books
 from tests.node.cli.member.founded_shell import found, open_town
-from tests.protocol.contracts.lien_world import LOAN, SAVINGS, TERMS, apply, balance, borrow, create, keep_only, pay, save, wait_until_late
+from tests.protocol.contracts.lien_world import (
+    LOAN,
+    SAVINGS,
+    TERMS,
+    apply,
+    balance,
+    create,
+    keep_only,
+    pay,
+    save,
+    wait_until_late,
+)
 from tests.protocol.contracts.settlement import leavers
 from tests.protocol.founded import DAY, c
 from tests.protocol.ledger_world import person
@@ -44,7 +55,9 @@ def test_automatic_repayment_is_offered_with_the_loan_and_cancelled_with_its_sta
 
 def test_the_upgrade_applies_held_money_keeps_guarantors_claims_and_lists_the_forgotten_ones(town, tmp_path):
     coop, (gone, running, late, first, second) = town.coop, map(person, ("m4", "m5", "m6", "m1", "m2"))
-    free = create(coop, "lending", TERMS | {"rate_ppm": 0, "penalty_ppm": 0, "penalty_flat": 0, "name": "Free"})
+    free = create(
+        coop, "lending", TERMS | {"rate_ppm": 0, "penalty_ppm": 0, "penalty_flat": 0, "name": "Free"}
+    )
     for who, guarantor, rows in ((gone, first, 1), (running, second, 10)):
         leavers.borrow(coop, who, LOAN, free, rows, [(guarantor, save(coop, guarantor, LOAN), LOAN)])
         keep_only(coop, who)

@@ -2,12 +2,11 @@
 
 from functools import cache
 
-from tests.protocol.contracts.loan_history.usual_loan import give, save, spend
-
 from node.backoffice.terms.products import LOAN, SAVINGS
 from protocol.contracts.lending.records import LoanStatus
 from tests.protocol.contracts.bank import banked as bank
 from tests.protocol.contracts.loan_coop import PLAIN, go_to
+from tests.protocol.contracts.loan_history.usual_loan import give, save, spend
 from tests.protocol.contracts.settlement import leavers
 from tests.protocol.founded import DAY, DOC, c
 

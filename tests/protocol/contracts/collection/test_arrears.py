@@ -5,8 +5,6 @@ The short loan has instalments of 10,300.00, 10,200.00 and 10,100.00 from 15 Jul
 """
 
 import pytest
-from tests.protocol.contracts.bank.late_statements import bounce, post
-from tests.protocol.contracts.loan_history.usual_loan import give, save, spend
 
 from protocol.contracts.deferrals import list_deferred
 from protocol.contracts.lending import arrears
@@ -16,6 +14,7 @@ from protocol.vm.view import View
 from tests.bench.gas_cases import by, keep_gas_case
 from tests.protocol.calls import lending
 from tests.protocol.contracts.bank import payroll_coop
+from tests.protocol.contracts.bank.late_statements import bounce, post
 from tests.protocol.contracts.collection.defaults import (
     SHORT,
     borrow,
@@ -27,6 +26,7 @@ from tests.protocol.contracts.collection.defaults import (
     status,
 )
 from tests.protocol.contracts.loan_coop import day_of, go_to
+from tests.protocol.contracts.loan_history.usual_loan import give, save, spend
 from tests.protocol.contracts.settlement.leavers import balance
 from tests.protocol.founded import DAY, c
 

@@ -1,11 +1,10 @@
 """The debtor's money pays before a guarantor's, and repays a guarantor who has paid."""
 
 import pytest
-from tests.protocol.contracts.bank.late_statements import bounce, post
-from tests.protocol.contracts.loan_history.usual_loan import give, save
 
 from protocol.contracts.shares.rules import SharesRules
 from tests.protocol.contracts.bank.banked import total
+from tests.protocol.contracts.bank.late_statements import bounce, post
 from tests.protocol.contracts.collection.defaults import (
     SHORT,
     borrow,
@@ -20,6 +19,7 @@ from tests.protocol.contracts.collection.defaults import (
     write_off,
 )
 from tests.protocol.contracts.loan_coop import go_to
+from tests.protocol.contracts.loan_history.usual_loan import give, save
 from tests.protocol.contracts.settlement import leavers
 from tests.protocol.contracts.settlement.leavers import balance
 from tests.protocol.founded import c

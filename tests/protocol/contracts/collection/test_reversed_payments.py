@@ -1,14 +1,12 @@
 """What a member owes in account 1630 is a debt like the others."""
 
-from tests.protocol.contracts.bank.late_statements import bounce, post
-from tests.protocol.contracts.loan_history.usual_loan import give, save, spend
-
 from protocol.contracts.charging.records import Occasion, Price
 from protocol.contracts.lending.debtors_job import DEBTORS_JOB
 from protocol.vm.view import View
 from tests.bench.gas_cases import Case, keep_gas_case
 from tests.protocol.calls import lending
 from tests.protocol.contracts.bank.banked import total
+from tests.protocol.contracts.bank.late_statements import bounce, post
 from tests.protocol.contracts.charges import charging
 from tests.protocol.contracts.collection.defaults import (
     SHORT,
@@ -20,6 +18,7 @@ from tests.protocol.contracts.collection.defaults import (
     state,
 )
 from tests.protocol.contracts.loan_coop import day_of, go_to
+from tests.protocol.contracts.loan_history.usual_loan import give, save, spend
 from tests.protocol.contracts.settlement.leavers import balance
 from tests.protocol.founded import DAY
 from tests.protocol.ledger_world import NONE

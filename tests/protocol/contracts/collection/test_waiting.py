@@ -1,15 +1,13 @@
 """Collection waits for an estate and for the bank, but not without end."""
 
-from tests.protocol.contracts.bank.late_statements import bounce, post
-from tests.protocol.contracts.loan_history.usual_loan import give, save, spend
-
 from protocol.contracts.ledger.accounts import account_key
 from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.lending.set_off import is_frozen
-from protocol.contracts.security.records import CollateralState, list_collateral
+from protocol.contracts.security.records import PAPER, CollateralState, list_collateral
 from protocol.vm.view import View
 from tests.protocol.contracts.bank import banked as bank
 from tests.protocol.contracts.bank.banked import total
+from tests.protocol.contracts.bank.late_statements import bounce, post
 from tests.protocol.contracts.collection.defaults import (
     SHORT,
     guarantee,
@@ -20,6 +18,7 @@ from tests.protocol.contracts.collection.defaults import (
     write_off,
 )
 from tests.protocol.contracts.loan_coop import go_to
+from tests.protocol.contracts.loan_history.usual_loan import give, save, spend
 from tests.protocol.contracts.settlement import leavers
 from tests.protocol.contracts.settlement.leavers import balance
 from tests.protocol.founded import DOC, c
@@ -85,6 +84,7 @@ def test_a_charge_off_waits_for_the_statement_for_at_most_35_days_and_a_guaranto
 
 def test_a_sale_and_the_boards_write_off_wait_for_the_statement():
     coop, ada, *_ = sacco()
+    coop.checked(coop.directors[-1], c("security.set_kind", PAPER, 0, 10_000))
     loan = leavers.apply(coop, ada, SHORT, quick_product(coop), 3)
     piece = coop.do(ada, c("security.pledge_document", ada, loan, DOC))
     coop.checked(coop.valuer, c("security.value", loan, piece, 60_000_00, DOC))

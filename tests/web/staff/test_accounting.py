@@ -25,19 +25,18 @@ def approve_entry(office, number, *shown):
     checker.sign()
 
 
-def pay_rent(office, treasurer, folder):
+def pay_rent(office, treasurer, folder, account="5020 Other expenses"):
     (invoice := folder / "invoice.pdf").write_bytes(PDF)
     treasurer.click("Request payment")
     treasurer.see("Enter an amount above zero")
     treasurer.fill("Description", RENT)
-    treasurer.fill("Amount", "900")
+    treasurer.fill("Amount", "35,000")
+    select(treasurer, "account", account)
     attach(treasurer, "voucher", invoice)
     treasurer.click("Request payment")
-    treasurer.sign(
-        "900.00 KES: debit 5020 Other expenses, credit 1010 Bank · Juma Zubasha", RENT, "invoice.pdf"
-    )
+    treasurer.sign(f"35,000.00 KES: debit {account}, credit 1010 Bank · Juma Zubasha", RENT, "invoice.pdf")
     treasurer.see(RENT, "Awaiting approval")
-    approve_entry(office, 1, "900.00", "invoice.pdf")
+    approve_entry(office, 1, "35,000.00", "invoice.pdf")
     treasurer.see("Posted")
     assert treasurer.download("invoice.pdf", "invoice.pdf").read_bytes() == PDF
 
@@ -91,10 +90,10 @@ def test_step_21_rent_is_paid_an_entry_is_approved_and_each_trial_balance_line_o
     inspect(treasurer, "accounting-journal")
 
     treasurer.click("General ledger")
-    treasurer.see("5020 Other expenses 0.00 900.00 0.00 900.00")
+    treasurer.see("5020 Other expenses 0.00 35,000.00 0.00 35,000.00")
     inspect(treasurer, "accounting-trial-balance")
     open_each_line(treasurer)
-    treasurer.see(f"Journal entry no. 1: {RENT} 5020 Other expenses 1010 Bank · Juma Zubasha 900.00")
+    treasurer.see(f"Journal entry no. 1: {RENT} 5020 Other expenses 1010 Bank · Juma Zubasha 35,000.00")
     inspect(treasurer, "accounting-entries")
 
 

@@ -15,7 +15,7 @@ LEAVER = "Dalila Wekundani"
 """She has resigned and has been paid out. Nobody else has her surname."""
 GIVEN_NAMES = ("Asha", "Bora", "Daudi", "Elimu", "Hawa", "Imara", "Jua", "Kito", "Mosi", "Neo", "Oni", "Sefu")
 BANK, DEPOSITS, CAPITAL, FEES = "1001", "2000", "3000", "4010"
-FEES_PAID = 400_000
+FEES_PAID = 900_000
 """By the added members. Without them the year would end with a loss."""
 
 

@@ -79,7 +79,7 @@ def report_seed(seed, moves=MOVES):
     return Report(1, days, history.done, history.refusals, findings)
 
 
-def check_properties(seed):
+def check_properties(seed: int) -> list[str]:
     """Check the five properties of money on the products of a seed; returns why twins were left out."""
 
     def run(check):

@@ -17,6 +17,7 @@ from protocol.codec import Value
 from protocol.contracts import auth
 from protocol.contracts.assets.cash import cash_out, cash_out_with_charges, confirm_cash
 from protocol.contracts.controls_rules import ControlsRules
+from protocol.contracts.teller.debits import issue_receipt
 from protocol.params import LANE_UNORDERED
 from protocol.types import Address, Seconds
 from protocol.vm.program import TAG_RESULT
@@ -139,6 +140,8 @@ def _serves_member(
         ):
             if tx.actors[actor] == member or (contract, method) == (auth.ID, auth.open_.id):
                 return True
+            if (contract, method) == (issue_receipt.contract, issue_receipt.id):
+                return type(arguments) is tuple and arguments[1:2] == (member,)
             is_confirmation = (contract, method) == (confirm_cash.contract, confirm_cash.id)
             return is_confirmation and arguments == ((TAG_RESULT, at - 1),) and _requests_cash(steps[at - 1])
     return False

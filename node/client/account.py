@@ -288,7 +288,9 @@ class Account(Reader):
         from node.client.deposits import make_deposit
 
         named = {"loans": loans or {}, "savings": savings or {}, "shares": shares or {}}
-        return self.prepare(make_deposit(self.address, member, asset, amount, slip, current=current, **named))
+        return self.prepare(
+            make_deposit(self.address, member, asset, amount, slip, current=current, day=None, **named)
+        )
 
     def prepare_reversal(self, teller: Address, receipt: int, reason: str, *, asset: int = 1) -> "Prepared":
         """Prepare to file the reversal of a cash deposit for approval, as `prepare_request` does.

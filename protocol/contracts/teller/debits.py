@@ -10,7 +10,7 @@ from typing import Any, Final
 
 from protocol import codec
 from protocol.contracts.acts import Act, Control, DutyKind
-from protocol.contracts.allocation import STEP_GAS_MAX, Move, Target, reverse_allocation, undo_moves
+from protocol.contracts.allocation import Move, Target, reverse_allocation, undo_moves
 from protocol.contracts.assets import cash
 from protocol.contracts.assets.deposits import CASHIER, ReceiptIssued, compute_ref
 from protocol.contracts.assets.receipts import (
@@ -27,6 +27,7 @@ from protocol.contracts.ledger.accounts import AccountName, Side, account_key
 from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.legs import post
 from protocol.contracts.lending.events import Repaid
+from protocol.contracts.lending.outside_payments import STEP_GAS_MAX
 from protocol.contracts.member_claims import count_collectable
 from protocol.contracts.members.records import get_by_account
 from protocol.contracts.savings import methods as savings

@@ -53,7 +53,7 @@ from protocol.contracts.teller.records import (
     get_value_day,
 )
 from protocol.contracts.teller.rules import TellerRules
-from protocol.types import Address
+from protocol.types import Address, Height
 from protocol.vm.view import View
 
 ENTRIES_MAX: Final = 1_000
@@ -310,7 +310,7 @@ def _show_transfer(call: Call, receipt: ReceiptId) -> TillEntry | None:
             return None
         return TillEntry.of(
             debit,
-            time=call.time_ms_of(debit.height) // 1_000,
+            time=call.time_ms_of(Height(debit.height)) // 1_000,
             label="",
             amount=0,
             balance=0,

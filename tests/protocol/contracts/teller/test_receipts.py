@@ -12,14 +12,14 @@ from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.lending.records import get_state
 from protocol.contracts.member_claims import count_claim
 from protocol.contracts.teller.errors import ReceiptError, TellerError
-from protocol.contracts.teller.records import PAPER_DAYS_MAX
+from protocol.contracts.teller.records import DEBIT_LEGS_MAX, PAPER_DAYS_MAX
 from protocol.contracts.treasury.cut_off import CUT_OFF
 from protocol.errors import Code
 from protocol.money import days_from_date
 from protocol.vm.program import TAG_RESULT, acted_by
 from protocol.vm.view import View
 from tests.bench.gas_cases import by_both, keep_gas_case
-from tests.protocol.contracts.charges.charging import PAY_OUT_PRICE, balance, decide, total_of
+from tests.protocol.contracts.charges.charging import PAY_OUT_PRICE, balance, decide, make, total_of
 from tests.protocol.contracts.controls.letters import give_letter
 from tests.protocol.contracts.controls.office import TILL2, open_office
 from tests.protocol.founded import DAY, DOC, c
@@ -48,7 +48,7 @@ class Desk:
             *[acted_by(own, one) for one in calls],
             *[acted_by(1 - own, one) for one in (*by_teller, self.numbering)],
         ]
-        return coop.run(coop.tx(*calls, actors=people, gas=100_000)).receipts[0]
+        return coop.run(coop.tx(*calls, actors=people, payer=1 - own, gas=300_000)).receipts[0]
 
     def draw(self, amount):
         return c("savings.withdraw", self.ada, self.book, amount)
@@ -56,7 +56,7 @@ class Desk:
     def withdraw(self, amount, charges=0):
         request = c("assets.cash_out_with_charges", self.ada, self.coop.till, 1, amount, b"W", charges)
         pay = (*c("assets.confirm_cash", 1)[:3], ((TAG_RESULT, 1),))
-        return self.serve(self.draw(amount + charges), request, by_teller=[pay]).results[-1]
+        return self.serve(self.draw(amount + charges), request, by_teller=[pay])
 
     def paper_in(self, amount, days_ago, parts=(), slip=b"P1"):
         coop = self.coop
@@ -181,7 +181,7 @@ def test_no_paper_withdrawal_is_entered_for_a_member_who_is_reported_dead(desk):
 def test_s7_a_reversed_withdrawal_returns_to_savings_with_its_charge_and_its_interest(desk):
     coop, last = desk.coop, desk.count_receipts()
     decide(coop, Occasion.CASH_OUT, PAY_OUT_PRICE)
-    assert desk.withdraw(21_000_00, 241_50) == last + 1
+    assert desk.withdraw(21_000_00, 241_50).results[-1] == last + 1
     assert desk.read() == (10_000_00, 51_758_50, 52_000_00)
     coop.wait(4 * DAY)
     request, _ = coop.file(coop.till, (), desk.reversal())
@@ -194,7 +194,7 @@ def test_s7_a_reversed_withdrawal_returns_to_savings_with_its_charge_and_its_int
 
 
 def test_a_reversed_withdrawal_stays_within_the_till_limit(desk):
-    desk.withdraw(20_000_00)
+    assert desk.withdraw(20_000_00).is_ok
     desk.coop.wait(DAY)
     desk.coop.bring_cash(desk.coop.till, desk.bo, 177_000_01)
     assert desk.coop.request(desk.coop.till, desk.reversal(back=1)).code == AssetsError.FLOAT_LIMIT
@@ -254,3 +254,13 @@ def test_a_receipt_covers_exactly_one_debit_of_its_own_transaction(desk):
         desk.serve(pay, by_teller=[deposit]),
     ]
     assert {one.code for one in refused} == {ReceiptError.NOT_ONE_DEBIT}
+
+
+def test_a_receipt_has_room_for_fifteen_taxed_charges(desk):
+    coop, count = desk.coop, (DEBIT_LEGS_MAX - 2) // 2
+    coop.checked(
+        coop.directors[0], *[make(Occasion.CASH_OUT, PAY_OUT_PRICE, name=f"C{n}") for n in range(count)]
+    )
+    assert desk.withdraw(100_00, count * 34_50).is_ok
+    decide(coop, Occasion.CASH_OUT)
+    assert desk.withdraw(100_00, count * 34_50 + 50_00).code == ReceiptError.NOT_ONE_DEBIT

@@ -16,7 +16,7 @@ import { panel } from '../parts.js';
 import { codeOf, listMissing, share, withSignature } from './witnesses.js';
 
 const POLL_MS = 2_000;
-const TELLERS_PART = ['assets.confirm_cash', 'auth.open'];
+const TELLERS_PART = ['assets.confirm_cash', 'auth.open', 'teller.issue_receipt'];
 let timer;
 
 export const listWaiting = async () => (await call('counter_listWaiting', { officer: me.address })).items;

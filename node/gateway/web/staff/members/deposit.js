@@ -95,8 +95,8 @@ function followPreview(file, read) {
   const asked = JSON.stringify([makeQuestion(file, read), file.loans, file.owed]);
   if (draft.asked !== asked) {
     draft.asked = asked;
-    const keep = (moves) => draft.asked === asked && write('moves', moves);
-    const renew = async () => keep((await fetchPreview(file, read).catch(() => null))?.moves);
+    const show = (moves) => draft.asked === asked && write('moves', moves);
+    const renew = async () => show((await fetchPreview(file, read).catch(() => null))?.moves);
     runLater('deposit', renew, PREVIEW_DELAY_MS);
   }
   return draft.moves ?? [];

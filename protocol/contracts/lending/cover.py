@@ -107,7 +107,9 @@ def fit(
         adjust_lock(ctx, number, loan, product, secured)
         for guarantor, guarantee in list_guarantees(view, number):
             if guarantee.is_active:
-                lacking = _count_lacking(guarantee, _keep(view, number, guarantor, guarantee), loan, secured)
+                lacking = _count_lacking(
+                    guarantee, keep_guarantee(view, number, guarantor, guarantee), loan, secured
+                )
                 if lacking and (may_grow or is_short):
                     lock_again(ctx, number, guarantor, guarantee, lacking)
         security.shrink(
@@ -121,7 +123,7 @@ def fit(
             _release(ctx, number, loan)
 
 
-def _keep(view: View, number: int, guarantor: int, guarantee: Guarantee) -> Guarantee:
+def keep_guarantee(view: View, number: int, guarantor: int, guarantee: Guarantee) -> Guarantee:
     """Remember the most for which a guarantor has stood, since a reversal locks no more; returns that."""
     key = KEPT_GUARANTEES.key(number, guarantor)
     kept = KEPT_GUARANTEES.get(view, key)
@@ -199,7 +201,7 @@ def end_guarantees(ctx: Context, number: int) -> None:
         if guarantee.called:
             continue
         if guarantee.is_active:
-            kept = KeptGuarantee(_keep(view, number, guarantor, guarantee), has_ended=True)
+            kept = KeptGuarantee(keep_guarantee(view, number, guarantor, guarantee), has_ended=True)
             KEPT_GUARANTEES.put(view, KEPT_GUARANTEES.key(number, guarantor), kept)
         end_guarantee(ctx, number, guarantor, guarantee)
 

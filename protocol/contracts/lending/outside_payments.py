@@ -214,24 +214,32 @@ def catch_up(ctx: Context, member: int, asset: int, kept: int, value_day: int) -
         if view.gas_used - begun > CATCH_UP_GAS:
             _note_moved(ctx, number, loans.get_loan(view, number), left, day, ctx.environment.day)
             return
-        paid = _attempt(ctx, partial(pay_as_of, ctx, number, left, day, count_late_tomorrow, Source.SET_OFF))
-        if paid is not None and paid[0]:
-            ctx.emit(SetOff(number, member, paid[0]))
+        if _attempt(ctx, partial(_collect_missed, ctx, member, number, left, day)):
             # Later instalments are unpaid again if this has undone the enforcement that paid them.
             again = [(later, number) for later in _list_missed_days(ctx, number, value_day) if later > day]
             missed = [one for one in missed if one[1] != number] + again
 
 
+def _collect_missed(ctx: Context, member: int, number: int, at_most: int, day: int) -> int:
+    if has_autopay(ctx.view, number):
+        return pay_as_of(ctx, number, at_most, day, Book.count_collectable, Source.STANDING_ORDER)[0]
+    amount, _ = pay_as_of(ctx, number, at_most, day, count_late_tomorrow, Source.SET_OFF)
+    if amount:
+        ctx.emit(SetOff(number, member, amount))
+    return amount
+
+
 def _list_missed_days(ctx: Context, number: int, value_day: int) -> list[int]:
-    """List the past days, from a value date on, at whose end an instalment first needed the money."""
+    """List the days, from a value date on, for which a mandate or a set-off would have paid instalments."""
     book, _ = load_book(ctx.enter(loans.ID), number, loans.get_loan(ctx.view, number))
     first, today, days = _find_first_day(ctx, number, value_day), ctx.environment.day, []
+    is_ordered = has_autopay(ctx.view, number)
     for n in reversed(range(book.state.due_n)):
         row = book.row(n)
         if 0 < row.paid_day <= first:
             break
-        day = max(book.find_deadline(row.due_day).last_day, first)
-        if day < (row.paid_day if row.is_paid else today):
+        day = max(row.due_day if is_ordered else book.find_deadline(row.due_day).last_day, first)
+        if day < (row.paid_day if row.is_paid else today + is_ordered):
             days.append(day)
     return list(dict.fromkeys(days))
 

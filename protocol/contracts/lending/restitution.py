@@ -9,6 +9,7 @@ from protocol.contracts.ledger.accounts import account_key, open_account
 from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.legs import post
 from protocol.contracts.lending.book import Book
+from protocol.contracts.lending.cover import keep_guarantee
 from protocol.contracts.lending.events import GaveBack, PaidBack
 from protocol.contracts.lending.own_savings import note_given_back
 from protocol.contracts.lending.payments import PAYMENTS, Payment, Source, get_payment
@@ -105,6 +106,7 @@ def _repay_guarantors(ctx: Context, number: int, book: Book, spare: Spare) -> in
     if amount:
         for (guarantor, one), part in zip(called, split_by_weight(amount, weights), strict=True):
             _credit(ctx, number, spare, guarantor, one.account, part, PostingCode.GUARANTOR_REPAID)
+            keep_guarantee(ctx.view, number, guarantor, one)
             put_guarantee(ctx.view, number, guarantor, replace(one, called=one.called - part))
         ctx.emit(PaidBack(number, book.loan.member, amount))
     return amount

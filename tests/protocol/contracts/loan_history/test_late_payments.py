@@ -101,6 +101,16 @@ def test_late_money_makes_the_set_offs_that_were_missed():
     assert savings(coop, coop.pledged) == (120_000_00, 80_000_00)
 
 
+def test_late_money_pays_on_the_due_day_under_a_mandate():
+    coop = lend()
+    coop.do(coop.ada, c("lending.set_autopay", coop.ada, coop.loan, True))
+    transfer(coop, 20_000_00, "2026-07-01", "2026-07-25", names_loan=False)
+    assert (coop.ask("lending", "rows", coop.loan)[0].paid_day, current(coop)) == (
+        day_of("2026-07-15"),
+        8_800_00,
+    )
+
+
 def test_an_instalment_that_was_paid_twice_is_paid_once():
     coop = lend()
     transfer(coop, 11_225_00, "2026-07-24", names_loan=False)
@@ -164,6 +174,12 @@ def test_decembers_statement_corrects_the_year():
     assert year_end(late, *classes) == year_end(prompt, *classes)
 
 
+def test_a_year_ends_with_an_advance_that_was_never_posted_as_one():
+    coop = lend("2026-12-15")
+    transfer(coop, 11_200_00, "2026-12-28", "2027-01-20")
+    assert year_end(coop, 1110, 2040) == [120_000_00, -11_200_00]
+
+
 def test_a_reversal_corrects_two_open_years():
     paid, never = (lend("2026-10-15", rows=36, pledge=0) for _ in range(2))
     for coop in (paid, never):
@@ -171,6 +187,8 @@ def test_a_reversal_corrects_two_open_years():
     repay(paid, 10_000_00)
     give(never, never.bo, 10_000_00)
     for coop in (paid, never):
+        go_to(coop, "2027-11-01")
+        coop.elect("board", coop.directors)
         go_to(coop, "2028-01-05")
     paid.checked(paid.loan_officers[0], c("lending.reverse", paid.loan, 2))
     for year in (2026, 2027):

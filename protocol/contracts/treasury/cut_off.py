@@ -12,7 +12,7 @@ from typing import Any, Final
 
 from protocol import codec
 from protocol.contracts.bank_links import find_reconciled_day
-from protocol.contracts.ledger.accounts import AccountName, Side
+from protocol.contracts.ledger.accounts import TOTAL, AccountName, Side, Total
 from protocol.contracts.treasury.errors import CutOffError
 from protocol.contracts.treasury.records import ID
 from protocol.contracts.treasury.rules import TreasuryRules
@@ -62,6 +62,9 @@ def note_for_year(ctx: Context, year: int, account: bytes, debit: int, loan: int
     """Add to an account's balance at the end of one of the years of `list_years`."""
     if debit:
         name = AccountName.from_key(account)
+        # Statements list the classes that have totals, and nothing may ever have been posted to this one.
+        if TOTAL.peek(ctx.view, TOTAL.key(name.asset, name.class_)) is None:
+            TOTAL.put(ctx.view, TOTAL.key(name.asset, name.class_), Total())
         note_late_class(ctx, name.asset, year, name.class_, debit)
         add_late(ctx.view, CUT_OFF, CUT_OFF.key(year, account, loan, ctx.environment.day), debit)
 

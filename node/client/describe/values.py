@@ -35,7 +35,7 @@ def find_word(field: Field, values: dict[str, Any], words: ValueFormatter) -> st
     value = values[camel(field.name)]
     if type(value) is not int or not isinstance(kind := bare(field.kind), Integer):
         return None
-    if field.name in ("day", "first_day", "last_day", "value_day", "effective_day") and value:
+    if (field.name in ("first_day", "last_day") or kind.name == "day") and value:
         return words.tr(say_day(value))
     if field.name == "contract" and (contract := words.contracts.get(value)):
         return contract.name

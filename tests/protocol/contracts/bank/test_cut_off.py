@@ -108,6 +108,19 @@ def test_a_year_closes_when_each_open_account_has_a_complete_last_day(coop):
     assert close_year(coop) == CutOffError.NOT_RECONCILED
 
 
+def test_a_budget_line_of_one_year_waits_for_the_last_statement_and_takes_its_debit(coop):
+    line = coop.ask("treasury", "line", 1)
+    calls = (
+        c("treasury.change_line", 1, 0, False),
+        c("treasury.allot", line.fund, "Roof", 5_000_00, 2026, False, "", False),
+    )
+    coop.checked(coop.directors[-1], *calls)
+    go_to(coop, "2027-01-05")
+    assert coop.send(coop.ada, c("treasury.lapse", 2)).code == CutOffError.NOT_RECONCILED
+    post(coop, -4_000_00, "BUDGET_LINE", 2, "2026-12-31")
+    assert coop.do(coop.ada, c("treasury.lapse", 2)) == 1_000_00
+
+
 def test_an_entry_of_a_closed_year_is_booked_today_and_keeps_its_interest(coop):
     account = open_savings(coop)
     go_to(coop, "2027-01-05")

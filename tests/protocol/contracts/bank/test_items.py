@@ -71,12 +71,13 @@ def test_an_instalment_that_comes_early_waits_for_its_day(coop, member):
     assert book_of(coop, loan).count_due() == 0
 
 
-def test_a_reference_of_shares_buys_whole_ones_and_they_stay_when_it_is_reversed(coop, member):
+def test_a_reference_of_shares_buys_whole_ones_and_its_reversal_cancels_them(coop, member):
     number, before = coop.number[member], current(coop, member)
     entry, _ = post_one(coop, 2 * coop.share + 5_00, Target(TargetKind.SHARES, number))
+    assert [(one.count, one.instalment) for one in coop.ask("shares", "holdings", number)] == [(7, 5_00)]
     import_rows(coop, [reversal_of(coop, entry)])
     (holding,) = coop.ask("shares", "holdings", number)
-    assert (holding.count, holding.instalment, current(coop, member)) == (7, 5_00, before - entry.amount)
+    assert (holding.count, holding.instalment, current(coop, member)) == (5, 0, before)
 
 
 def test_what_a_target_refuses_goes_to_suspense(coop, member):
@@ -162,12 +163,12 @@ def test_an_item_is_split_in_one_request_and_never_beyond_its_amount(coop, membe
     assert by_two(coop, assign_call(item + 9, income, 1)) == BankError.NO_ITEM
 
 
-def test_a_debit_is_spent_from_a_budget_line_within_its_budget_and_stays_there(coop):
+def test_a_debit_is_spent_from_a_budget_line_within_its_budget(coop):
     line, (_, item) = Target(TargetKind.BUDGET_LINE, 1), post_one(coop, -251 * coop.share)
     assert by_two(coop, assign_call(item, line, 251 * coop.share)) == TreasuryError.BUDGET
     assign(coop, item, line, 89_90)
     assert (coop.ask("treasury", "line", 1).spent, total(coop, Chart.EXPENSES)) == (89_90, 89_90)
-    assert by_two(coop, c("bank.reopen", item + 1)) == BankError.FINAL
+    assert by_two(coop, c("bank.reopen", item + 1)) == coop.ask("treasury", "line", 1).spent == 0
 
 
 def test_a_wrong_assignment_is_corrected_in_one_request(coop, member):

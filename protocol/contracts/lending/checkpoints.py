@@ -68,10 +68,15 @@ def list_checkpoints(view: View, number: int) -> list[tuple[Position, Checkpoint
     return sorted(found, key=lambda pair: pair[0])
 
 
-def load_row(view: View, number: int, event: int, unpaid_n: int, n: int) -> Instalment:
+def _is_emptied(state: State, n: int, row: Instalment) -> bool:
+    """Return whether a due instalment asks for nothing, as after a call-in. It then never changes again."""
+    return n < state.due_n and not (row.principal or row.interest)
+
+
+def load_row(view: View, number: int, event: int, state: State, n: int) -> Instalment:
     """Return an instalment as it was at a checkpoint. Those that were paid by then have not changed since."""
     row = get_instalment(view, number, n)
-    if n < unpaid_n:
+    if n < state.unpaid_n or _is_emptied(state, n, row):
         return row
     return CHECKPOINT_ROWS.get(view, CHECKPOINT_ROWS.key(number, event, n)) or as_agreed(row)
 
@@ -84,7 +89,7 @@ def store(ctx: Context, number: int, book: Book, position: Position, first_event
     )
     CHECKPOINTS.put(view, CHECKPOINTS.key(number, position.event), checkpoint)
     for n in range(book.state.unpaid_n, book.loan.rows):
-        if book.row(n) != as_agreed(book.row(n)):
+        if book.row(n) != as_agreed(book.row(n)) and not _is_emptied(book.state, n, book.row(n)):
             CHECKPOINT_ROWS.put(view, CHECKPOINT_ROWS.key(number, position.event, n), book.row(n))
     old = [at for at, _ in list_checkpoints(view, number) if at.day < oldest_day and at.event != BARRIER]
     for at in old[:-1]:

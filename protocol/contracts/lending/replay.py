@@ -118,7 +118,7 @@ class History:
             yield Start(
                 position,
                 checkpoint,
-                partial(load_row, view, number, position.event, checkpoint.state.unpaid_n),
+                partial(load_row, view, number, position.event, replace(checkpoint.state)),
             )
             if position.event == BARRIER:
                 return

@@ -89,6 +89,11 @@ def product(**changes: Any) -> Value:
     return lending.create_product(*map(literal, terms.values()), actor=NONE)
 
 
+def without_set_off(**changes: Any) -> Value:
+    values = (*{**PRODUCT, **changes}.values(), *to_value(NO_OPTIONS), False)
+    return lending.create_product_with_set_off(*map(literal, values), actor=NONE)
+
+
 class Lender(Coop):
     """A co-op with three members, a credit committee, money to lend, and one product.
 
@@ -104,11 +109,7 @@ class Lender(Coop):
         for who in (COMMITTEE1, COMMITTEE2):
             self.gov(auth.grant_role(who, "credit"))
         self.fund(5_000_000)
-        if LendingRules.of(self.running).optional_set_off:
-            values = (*{**PRODUCT, **changes}.values(), *to_value(NO_OPTIONS), False)
-            self.gov(lending.create_product_with_set_off(*map(literal, values), actor=NONE))
-        else:
-            self.gov(product(**changes))
+        self.gov((without_set_off if LendingRules.of(self.running).optional_set_off else product)(**changes))
         self.run()
 
     def fund(self, amount: int) -> None:

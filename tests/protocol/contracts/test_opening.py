@@ -12,6 +12,7 @@ from protocol.contracts.assets.errors import AssetsError
 from protocol.contracts.assets.take_over import take_over_balance, take_over_cash
 from protocol.contracts.ledger.accounts import ACCOUNT
 from protocol.contracts.lending.old_schedule import DUE_DAYS_MAX
+from protocol.contracts.lending.take_over import take_over_lien
 from protocol.contracts.members.errors import MembersError
 from protocol.contracts.members.records import MemberStatus
 from protocol.contracts.members.take_over import take_office
@@ -257,7 +258,9 @@ def test_an_import_names_accounts_and_renames_none(world: Newcomer) -> None:
 def test_take_over_methods_open_to_parts_alone_and_parts_to_nothing_else(world: Newcomer) -> None:
     dormant = members.take_over_dormant(15, CUT_OVER)
     named = take_over_name.instruction(5020, 118, "Salaries")
-    calls = {call[:2]: call for part in (*PARTS, (dormant, named)) for call in part}
+    calls = {
+        call[:2]: call for part in (*PARTS, (dormant, named, take_over_lien.instruction(1))) for call in part
+    }
     assert set(calls) == {key for key, (_, one) in LATEST.methods.items() if OPENING in one.capabilities}
     assert fail_part(world, members.set_rules(COOP, 0, 0, 0, 0, True))[0] == Code.ROLE
     for call in calls.values():

@@ -61,7 +61,8 @@ def test_a_workbook_has_the_cells_of_the_csv_and_no_formula(chain, terminal, rep
     cells = [
         [safe_text(as_text(one)) if one.data_type == "s" else as_text(one) for one in row] for row in rows
     ]
-    assert expected and cells == expected
+    assert cells == expected
+    assert bool(expected) != (report == "guarantor-claims"), "this co-op has no guarantors"
     assert not any(re.search("[a-z]", cell.value) for cell in headings)
     assert not [
         c

@@ -97,7 +97,7 @@ def _found(members: int, cap_ppm: int, more) -> list:
         savings_world.product((0,), name="book"),
         savings_world.product((0,), name="second book"),
         savings_world.product((36_500,), name="with interest", posting_months=1),
-        lending_world.product(**loan, charge_off_days=3_000, suspend_days=2_000),
+        lending_world.without_set_off(**loan, charge_off_days=3_000, suspend_days=2_000),
     ]
     rules += [
         call("auth.grant_role", till, "treasurer"),

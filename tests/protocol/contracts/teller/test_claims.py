@@ -6,6 +6,7 @@ from protocol.contracts import sched
 from protocol.contracts.ledger.accounts import UNDER_LIEN, account_key, get_account
 from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.ledger.liens import LienError
+from protocol.contracts.lending.debtors_job import DEBTORS_JOB
 from protocol.contracts.members.errors import MembersError
 from protocol.contracts.members.records import MemberStatus
 from protocol.contracts.teller.contract import CONTRACT
@@ -56,7 +57,8 @@ def as_job(call):
 
 
 def list_jobs(coop):
-    return list(sched.JOBS.scan_index(View(coop.state), sched.BY_OWNER, CONTRACT.address))
+    view = View(coop.state)
+    return [*sched.JOBS.scan_index(view, sched.BY_OWNER, CONTRACT.address), *DEBTORS_JOB.scan(view)]
 
 
 def is_flagged(coop, member):
@@ -88,6 +90,19 @@ def test_one_job_collects_all_claims_on_a_member_in_parts(coop, member):
         coop.wait(2 * DAY)
         assert (current(coop, member), owed(coop, member)) == (0, left)
     assert not list_jobs(coop)
+
+
+def test_a_claim_from_before_the_upgrade_keeps_its_age_and_gives_up_its_own_job():
+    coop = staffed(form=2)
+    member = coop.members[20]
+    open_savings(coop, member, 1_000_00)
+    spend(coop, member)
+    leave_owing(coop, member, 700_00)
+    coop.wait(30 * DAY)
+    assert owed(coop, member) == 700_00
+    coop.adopt_newest()
+    coop.wait(2 * DAY)
+    assert (owed(coop, member), list_jobs(coop)) == (0, [])
 
 
 def test_a_mistaken_deposit_is_not_kept_by_parking_it_in_savings(coop, member):

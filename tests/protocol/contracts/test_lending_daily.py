@@ -148,7 +148,7 @@ def test_a_run_ends_with_its_gas_and_a_loan_with_its_own(monkeypatch: pytest.Mon
     loan = bank.borrow(ALICE)
     multiply(bank, loan, 4)
     bank.days(bank.rows_of(loan)[0].due_day - bank.day - 1)
-    monkeypatch.setattr(daily_job, "RUN_GAS", 5_600)
+    monkeypatch.setattr(daily_job, "RUN_GAS", 6_500)
     sizes = [len(FellDue.find_all(run_day(bank)))]
     while sizes[-1]:
         (receipt,) = bank.run(seconds=2).job_receipts or (None,)

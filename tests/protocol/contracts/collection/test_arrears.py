@@ -7,7 +7,7 @@ The short loan has instalments of 10,300.00, 10,200.00 and 10,100.00 from 15 Jul
 import pytest
 
 from protocol.contracts.deferrals import list_deferred
-from protocol.contracts.lending import arrears
+from protocol.contracts.lending import arrears, daily_job, debtors
 from protocol.errors import Code
 from protocol.vm.context import fail
 from protocol.vm.view import View
@@ -143,6 +143,18 @@ def test_a_failed_set_off_is_reported_and_tried_again(monkeypatch):
     assert [one.number for one in list_deferred(View(coop.state))] == [loan]
     go_to(coop, "2026-07-21")
     assert (state(coop, loan).due, list(list_deferred(View(coop.state)))) == (0, [])
+
+
+def test_set_offs_for_which_the_gas_is_not_enough_follow_in_the_next_nights(monkeypatch):
+    coop, ada, *_ = sacco()
+    for _ in range(2):
+        borrow(coop, ada, SHORT, 3)
+    give(coop, ada, 30_000_00)
+    monkeypatch.setattr(daily_job, "SET_OFF_GAS_MAX", daily_job.SET_OFF_GAS_MAX // 100)
+    monkeypatch.setattr(debtors, "DEBTOR_GAS_MAX", debtors.DEBTOR_GAS_MAX - 115_000)
+    for day, left in ((19, 30_000_00), (20, 19_700_00), (21, 9_400_00 - 5_00)):
+        go_to(coop, f"2026-07-{day}")
+        assert balance(coop, ada) == left
 
 
 def test_a_quiet_night_costs_the_same_however_many_owe():

@@ -2,6 +2,8 @@
 
 from protocol.contracts.ledger.accounts import account_key
 from protocol.contracts.ledger.chart import Chart
+from protocol.contracts.lending.collection import BANK_WAIT_DAYS_MAX
+from protocol.contracts.lending.outages import ESTATE_PAUSE_DAYS_MAX
 from protocol.contracts.lending.set_off import is_frozen
 from protocol.contracts.security.records import PAPER, CollateralState, list_collateral
 from protocol.vm.view import View
@@ -17,7 +19,7 @@ from tests.protocol.contracts.collection.defaults import (
     status,
     write_off,
 )
-from tests.protocol.contracts.loan_coop import go_to
+from tests.protocol.contracts.loan_coop import day_of, go_to
 from tests.protocol.contracts.loan_history.usual_loan import give, save, spend
 from tests.protocol.contracts.settlement import leavers
 from tests.protocol.contracts.settlement.leavers import balance
@@ -50,6 +52,7 @@ def test_an_estate_that_nobody_opens_pays_after_180_days_and_before_the_guaranto
     go_to(coop, "2026-12-11")
     assert (saved(coop, own).balance, balance(coop, ada)) == (40_000_00, 20_000_00)
     go_to(coop, "2026-12-12")
+    assert coop.today == day_of("2026-06-15") + ESTATE_PAUSE_DAYS_MAX
     assert (status(coop, loan), saved(coop, own).balance, balance(coop, ada)) == ("closed", 0, 0)
     assert saved(coop, pledged).balance == 60_000_00 - 5_000_00 - 630_00, (
         "27 days of the sixth month's 700.00"
@@ -79,6 +82,7 @@ def test_a_charge_off_waits_for_the_statement_for_at_most_35_days_and_a_guaranto
     go_to(coop, "2026-09-27")
     assert status(coop, loan) == "active"
     go_to(coop, "2026-09-28")
+    assert coop.today == day_of("2026-07-15") + 40 + BANK_WAIT_DAYS_MAX
     assert status(coop, loan) == "charged off"
 
 

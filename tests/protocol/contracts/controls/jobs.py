@@ -1,5 +1,7 @@
 """Everyday jobs in a staffed co-op, as its members and officers do them."""
 
+from contextlib import contextmanager
+
 from protocol.contracts.controls_rules import ControlsRules
 from protocol.contracts.lending.rules import LendingRules
 from protocol.contracts.sched import JobState
@@ -49,11 +51,22 @@ def repay(coop, borrower, loan):
     return coop.ask("lending", "state", loan).events
 
 
+@contextmanager
+def without_money(coop, who):
+    """Leave a current account's money with the registrar for a while, so that set-off finds none."""
+    amount = coop.ask("assets", "balance", who.address, 1).available
+    coop.do(who, c("assets.transfer", who, coop.registrar, 1, amount, None))
+    yield
+    coop.do(coop.registrar, c("assets.transfer", coop.registrar, who, 1, amount, None))
+
+
 def make_overdue(coop, borrower):
     """Return a loan that has run up penalties of at least three minor units."""
     loan = lend(coop, borrower)
-    while coop.ask("lending", "state", loan).penalty_charged < 3:
-        coop.wait(10 * DAY)
+    with without_money(coop, borrower):
+        while (state := coop.ask("lending", "state", loan)).penalty_charged < 3:
+            assert state.principal_out
+            coop.wait(10 * DAY)
     return loan
 
 

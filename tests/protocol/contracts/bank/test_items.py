@@ -53,6 +53,7 @@ def test_a_loan_payment_counts_from_the_day_of_its_entry_and_its_reversal_restor
     coop, member, is_named
 ):
     loan = lend_until_due(coop, member)
+    spend(coop, member)
     due, day, before = book_of(coop, loan).count_due(), coop.today, current(coop, member)
     coop.wait(20 * DAY)
     late = book_of(coop, loan).count_due()

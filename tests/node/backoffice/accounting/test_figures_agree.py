@@ -110,7 +110,7 @@ def read_book(town, day):
 
 
 def read_annual_report(town):
-    sections = ask(town, "report_get", year=2026)["sections"]
+    sections = ask(town, "report_get", year=2026)["report"]["sections"]
     return {row["label"].rstrip("\xa0†"): row["cells"][0] for one in sections for row in one["rows"]}
 
 

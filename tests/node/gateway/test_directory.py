@@ -2,9 +2,12 @@
 
 import asyncio
 from base64 import b64decode, b64encode
+from functools import partial
+from types import SimpleNamespace
 
 import pytest
 
+from node.backoffice.audit import confirmation_rounds
 from node.backoffice.directory.details import FIELD_CHARS_MAX, Contacts, Details
 from node.backoffice.directory.items import ATTACHMENT_BYTES_MAX, NOTE_CHARS_MAX, RECORD_BYTES_MAX
 from node.backoffice.directory.pending import collect_pending_commitments
@@ -291,6 +294,19 @@ def test_an_auditor_reads_names_only_with_that_scope(office):
     assert office.ask("books", "directory_getNames", members=[10])[0]["name"] is None
     assert office.ask("names", "directory_getNames", members=[10])[0]["name"] == "Tumaini Wambiro"
     assert office.read(TUMAINI, "names")["state"] == "found"
+
+
+def test_balance_confirmations_take_their_names_from_the_directory(office, tmp_path):
+    coop, reader = office.coop, person("names")
+    coop.do(coop.registrar, c("auth.open", reader))
+    coop.do(person("m0"), c("audit.engage", reader, 1, Scope.NAMES, 1, 2, coop.time + DAY))
+    auditor = SimpleNamespace(
+        wallet=tmp_path,
+        address=reader.address,
+        account=SimpleNamespace(call=partial(office.ask, "names")),
+        find_engagement=lambda: {"terms": {"scope": Scope.NAMES}},
+    )
+    assert confirmation_rounds._find_names(auditor, [2, 10]) == {10: "Tumaini Wambiro"}
 
 
 def test_opening_a_record_counts_as_a_member_view(office, monkeypatch):

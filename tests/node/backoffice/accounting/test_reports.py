@@ -181,10 +181,10 @@ def test_without_names_members_have_the_numbers_of_the_year_in_their_order(chain
 
 def test_tax_is_listed_by_member_also_of_an_account_that_is_closed(chain):
     assert [list(row.values()) for row in chain.table("tax", find_name=name_all)] == [
-        ["1", "Ada", "0.00", "0.00", "15.00", "15.00"],
-        ["2", "Ada", "30.00", "3.00", "0.00", "3.00"],
-        ["3", "Ada", "0.00", "0.00", "5.00", "5.00"],
-        ["", "total", "30.00", "3.00", "20.00", "23.00"],
+        ["1", "Ada", "0.00", "0.00", "15.00", "15.00", "0.00", "15.00"],
+        ["2", "Ada", "30.00", "3.00", "0.00", "3.00", "0.00", "3.00"],
+        ["3", "Ada", "0.00", "0.00", "5.00", "5.00", "0.00", "5.00"],
+        ["", "total", "30.00", "3.00", "20.00", "23.00", "0.00", "23.00"],
     ]
     assert chain.table("tax", *YEAR)[-1]["tax"] == "3.00"
 
@@ -225,5 +225,6 @@ def test_names_come_from_a_register_on_this_machine(tmp_path):
         open_names(vault, {})
     assert raised.value.slug == "export.no_register"
     commitment = vault.keep(Entry("王小明", "passport 7").make_record(1))
-    members = [SimpleNamespace(kyc_commit=one) for one in (commitment, bytes(32))]
+    members = [SimpleNamespace(account=one[:20], kyc_commit=one) for one in (commitment, bytes(32))]
     assert list(map(open_names(vault, {}), members)) == ["王小明", ""]
+    assert list(map(open_names(vault, {bytes(20): "Ada"}), members)) == ["王小明", "Ada"]

@@ -1,7 +1,7 @@
 """Reports that co-ops have issued must still verify, so their rendering may never change.
 
 `coop verify report` renders a report again and compares it with the issued page. The pages in `issued/` were
-rendered from the figures below, by release 84b5006b or, for internal control and the year of an import, by
+rendered from the figures below, by release 84b5006b or, for the parts that were added later, by
 the first version that had them. If a test here fails, restore the text, in the source or in the catalogue. Do
 not write the pages again: new wording needs a new report format.
 """
@@ -123,12 +123,25 @@ def make_imported_figures():
     return replace(make_quiet_figures(), cut_over=20_619)
 
 
+def make_suspense_figures():
+    """Return a year that ends with rescheduled loans, reversed payments and money in suspense."""
+    figures = make_quiet_figures()
+    more = {1110: 5_000, 1620: 700, 1630: 300, 2180: -4_000, 2190: -2_000}
+    year = replace(
+        figures.years[0], closing=figures.years[0].closing | more, stated=Stated(rescheduled=1_500)
+    )
+    return replace(
+        figures, basis=msgspec.structs.replace(figures.basis, names_suspense=True), years=(year, None)
+    )
+
+
 FIGURES = {
     "busy": make_busy_figures,
     "quiet": make_quiet_figures,
     "controlled": make_controlled_figures,
     "losses": make_losses_figures,
     "imported": make_imported_figures,
+    "suspense": make_suspense_figures,
 }
 
 

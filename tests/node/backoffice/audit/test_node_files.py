@@ -48,9 +48,10 @@ def test_a_pack_has_the_quarter_as_far_as_the_engagement_opens_it(village, node)
             "trial-balance",
             "results",
             "balance-sheet",
+            "control-accounts",
         }
         journal = whole.read("journal.csv").decode()
-        assert len(whole.namelist()) == 16 and "12.34" in journal and "56.78" not in journal
+        assert len(whole.namelist()) == 20 and "12.34" in journal and "56.78" not in journal
 
 
 def test_a_log_that_was_changed_is_not_on_record(village, node, tmp_path):

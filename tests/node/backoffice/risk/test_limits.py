@@ -157,10 +157,10 @@ def test_past_loans_are_what_they_were_through_all_that_can_happen_to_one(villag
 
 def test_another_look_reads_only_the_loans_that_changed(village, monkeypatch):
     numbers = {who: village.borrow(who, 1_200, 12) for who in ("lin", "mei", "sol")}
-    watcher, read, read_debt = Watcher(1), [], loans._read_debt
+    watcher, read, read_debt = Watcher(1), [], loans.read_debt
     look(village, watcher=watcher)
     monkeypatch.setattr(
-        loans, "_read_debt", lambda view, loan, stored: read.append(loan) or read_debt(view, loan, stored)
+        loans, "read_debt", lambda view, loan, *more: read.append(loan) or read_debt(view, loan, *more)
     )
     village.do("mei", lending.repay(demo_address("mei"), numbers["mei"], 1_000))
     village.commit()

@@ -34,8 +34,9 @@ EASY_LOAN = {
     "income_part": "0 %",
     "enforced_after": "0 days",
     "written_off_after": "900 days",
+    "set_off": False,
 }
-"""It never uses security, or set-off would pay late loans from what their borrowers have not spent."""
+"""It uses neither security nor set-off, which would pay late loans from their borrowers' unspent money."""
 EASY = 3
 PAPER = bytes(range(32))
 PAYERS = ("abel", "bela", "gao", "tao", "zoe", "eve")

@@ -453,7 +453,7 @@ def test_indicators_and_checklists_show_the_reconciliation_and_count_cash_in_tra
     missing, left, value = look()
     assert (missing, left, value["reconciliations"][0]["bank"]) == (
         {"unreconciled", "unassigned"},
-        0,
+        1,
         "2210781",
     )
 

@@ -5,13 +5,14 @@ from dataclasses import dataclass, field
 from datetime import date
 from pathlib import Path
 from typing import NamedTuple
+from zoneinfo import ZoneInfo
 
 from node.backoffice.founding.locale_defaults import usual_decimals
 from node.backoffice.importer.opening_balances import count_days
 from node.client.lists.headings import load_sheets
 from node.common.errors import OperationError
 from node.common.spreadsheets import numbers
-from node.common.spreadsheets.dates import read_day
+from node.common.spreadsheets.dates import CERTAIN, read_day
 from node.common.spreadsheets.sheets import Unreadable, get_cell, show
 from node.common.toml_file import read_toml_file
 
@@ -90,7 +91,7 @@ def read_folder(path: Path) -> Year:
     def rows(name, headings, optional=()):
         return _read_rows(path / name, headings.split(","), optional, terms)
 
-    events = rows("events.csv", "id,entered,date,kind,member,account,amount,refers to", ["text"])
+    events = rows("events.csv", "id,entered,date,kind,member,account,amount,refers to")
     loans = rows("new-loans.csv", "loan,member,product,amount,instalments,annual income,guarantors")
     mandates = rows("mandates.csv", "member,shares", ["staff number", *products])
     return Year(
@@ -113,6 +114,10 @@ def _read_terms(path):
         raise BadFolder(f"coop.toml lacks {', '.join(missing)}.")
     if type(terms["cut_over"]) is not date:
         raise BadFolder("coop.toml: write cut_over as a date without quotation marks, such as 2026-03-31.")
+    try:
+        ZoneInfo(terms["zone"])
+    except (KeyError, ValueError):
+        raise BadFolder("coop.toml: zone must name a time zone, such as Africa/Nairobi.") from None
     if not all("name" in product for product in (*terms["savings"], *terms["loans"])):
         raise BadFolder("coop.toml: every product needs a name.")
     if len(terms.get("employers", ())) > 1:
@@ -142,15 +147,27 @@ class _Row(dict):
                 return units
         raise self.refuse(f"{text!r} is not a clear amount; write it like 1234.50")
 
-    def read_day(self, heading):
-        days = set(read_day(self[heading], self._terms["cut_over"].year).values())
+    def list_days(self, heading):
+        """Return the days that a cell can mean, by the order of day and month."""
+        return read_day(self[heading], self._terms["cut_over"].year)
+
+    def read_day(self, heading, orders):
+        days = {day for order, day in self.list_days(heading).items() if order in (CERTAIN, *orders)}
         if len(days) != 1:
             raise self.refuse(f"{self[heading]!r} is not a clear date; write it like 2026-04-30")
         return count_days(days.pop())
 
 
+def _read_text(cell):
+    """Drop stray spaces, and the `.0` that some programs add to a member's number."""
+    return re.sub(r"^(\d+)\.0$", r"\1", " ".join(numbers.unwrap(show(cell)).split()))
+
+
 def _read_rows(path, required, optional, terms):
-    """Read the rows below the headings. The first required column identifies a row."""
+    """Read the rows below the headings. The first required column identifies a row.
+
+    Other columns are ignored, unless one could be a misspelt optional column.
+    """
     known = {one.casefold(): one for one in (*required, *optional)}
     try:
         sheet = load_sheets(path.name, path.read_bytes(), (tuple(known),))[0]
@@ -159,12 +176,13 @@ def _read_rows(path, required, optional, terms):
     headings, rows = [], {}
     for line, cells in zip(sheet.numbers, sheet.rows, strict=True):
         width = max(len(cells), len(headings))
-        texts = [" ".join(numbers.unwrap(show(get_cell(cells, at))).split()) for at in range(width)]
+        texts = [_read_text(get_cell(cells, at)) for at in range(width)]
         row = _Row(zip(headings, texts, strict=False), f"{path.name}, line {line}", terms)
         names = [known.get(text.casefold().replace("_", " "), text) for text in texts]
         if set(required) <= set(names):
             headings = names
-            if odd := [one for one in names if one and (one not in known.values() or names.count(one) > 1)]:
+            unknown = [one for one in names if optional and one and one not in known.values()]
+            if odd := unknown or [one for one in known.values() if names.count(one) > 1]:
                 raise row.refuse(f"the column {odd[0]!r} is unknown or repeated")
         elif headings:
             if width > len(headings):
@@ -178,13 +196,15 @@ def _read_rows(path, required, optional, terms):
 
 
 def _read_events(rows, first_day):
-    events = []
+    events, readings = [], [set(row.list_days(one)) for row in rows for one in ("entered", "date")]
+    orders = set.intersection(*[one for one in readings if one and CERTAIN not in one] or [set()])
     for row in rows:
         kind = row["kind"].lower()
         if kind not in KINDS:
             raise row.refuse(f"{row['kind']!r} is not one of the kinds {', '.join(KINDS)}")
         row.require(*KINDS[kind])
-        entered, day, amount = row.read_day("entered"), row.read_day("date"), row.read_amount(row["amount"])
+        entered, day = row.read_day("entered", orders), row.read_day("date", orders)
+        amount = row.read_amount(row["amount"])
         if entered < max(day, events[-1].entered if events else first_day):
             raise row.refuse("it is entered before its date, the founding or the event above it")
         if kind.startswith("payroll_") and not re.fullmatch(r"\d{4}-(0[1-9]|1[0-2])", row["refers to"]):

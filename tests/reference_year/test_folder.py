@@ -3,6 +3,7 @@
 import csv
 import io
 import json
+import re
 import shutil
 import subprocess
 from pathlib import Path
@@ -21,7 +22,8 @@ def folder(tmp_path):
 
 
 def test_a_file_that_a_spreadsheet_has_saved_gives_the_same_events(folder):
-    rows, text = list(csv.reader((YEAR / "events.csv").read_text().splitlines())), io.StringIO()
+    day_first = re.sub(r"(\d{4})-(\d\d)-(\d\d)", r"\3/\2/\1", (YEAR / "events.csv").read_text())
+    rows, text = list(csv.reader(day_first.splitlines())), io.StringIO()
     saved = [[cell.replace(".", ",") for cell in reversed(row)] for row in rows]
     csv.writer(text, delimiter=";").writerows([["Events of 2026"], [], *saved, [""] * 9])
     (folder / "events.csv").write_bytes(text.getvalue().encode("utf-8-sig"))

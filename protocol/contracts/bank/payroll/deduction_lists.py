@@ -30,7 +30,7 @@ from protocol.contracts.lending.posting import load_book
 from protocol.contracts.mandates import BY_EMPLOYER, MANDATES, EmployerId, EmployerTerms
 from protocol.contracts.members.records import MemberStatus, get_member
 from protocol.contracts.savings.methods import MAY_DEPOSIT
-from protocol.money import add_months, days_from_date, days_in_month
+from protocol.money import Rounding, add_months, days_from_date, days_in_month
 from protocol.params import AMOUNT_MAX
 from protocol.vm.context import Context, QueryContext, fail
 from protocol.vm.contract import System
@@ -112,6 +112,7 @@ def _count_owed(ctx: Context, number: int, last_day: int) -> int:
     loan = loans.get_loan(ctx.view, number)
     book, _ = load_book(ctx.enter(loans.ID), number, loan)
     deducted = sum([one.amount for one in book.deductions if one.end_day > ctx.environment.day])
+    deducted += sum(book.list_delay_interest(Rounding.FLOOR).values())
     owed = book.count_due() - book.state.advance - deducted
     for row in map(book.row, range(book.state.due_n, loan.rows)):
         if row.due_day > last_day:

@@ -31,10 +31,10 @@ LOAN, PRINCIPAL = 1, 120_000_00
 
 
 @cache
-def _lend(due_day, start, flat):
+def _lend(due_day, start, **terms):
     coop = employed()
     coop.ada, coop.bo, shop = coop.staff[:3]
-    product = offer_product(coop, due_day=due_day, penalty=flat)
+    product = offer_product(coop, due_day=due_day, **terms)
     join(coop, coop.ada)
     import_rows(coop, [row(coop, PRINCIPAL, Target(TargetKind.SAVINGS, coop.savings[coop.bo]))])
     go_to(coop, start)
@@ -43,8 +43,8 @@ def _lend(due_day, start, flat):
     return coop
 
 
-def lend(due_day="pay day", start="2026-06-28", flat="0"):
-    return _lend(due_day, start, flat).fork()
+def lend(due_day="pay day", start="2026-06-28", **terms):
+    return _lend(due_day, start, **terms).fork()
 
 
 def ask(coop, month):
@@ -89,9 +89,9 @@ def test_a_list_asks_for_what_falls_due_before_the_next_pay_day():
     assert standing(coop) == (90_000_00, 0)
 
 
-@pytest.mark.parametrize("flat", ["0", "100"])
-def test_a_late_employer_costs_the_borrower_and_her_guarantor_nothing(flat):
-    coop = lend(flat=flat)
+@pytest.mark.parametrize("terms", [{}, {"penalty": "100", "daily_interest": True}])
+def test_a_late_employer_costs_the_borrower_and_her_guarantor_nothing(terms):
+    coop = lend(**terms)
     import_rows(coop, [row(coop, 20_000_00, to_member(coop, coop.ada))])
     assert [deduct(coop, month) for month in (7, 8, 9, 10)] == [11_200_00, 11_100_00, 11_000_00, 10_900_00]
     go_to(coop, "2026-11-10")

@@ -11,6 +11,7 @@ from protocol.contracts.lending.records import LoanStatus
 from protocol.vm.view import View
 from tests.node.cli.member.founded_shell import Town, key_of
 from tests.protocol.contracts.charges.charging import decide
+from tests.protocol.contracts.controls.jobs import without_money
 from tests.protocol.contracts.lien_world import TERMS, apply, borrow, create, keep_only, wait_until_late
 from tests.protocol.founded import DAY, c
 from tests.protocol.ledger_world import person
@@ -24,7 +25,8 @@ def fall_behind(town: Town, days: int) -> None:
     coop.lin, coop.friend = person("m4"), person("m3")
     loan = borrow(coop, coop.lin)
     keep_only(coop, coop.lin, 10_000)
-    wait_until_late(coop, loan, days)
+    with without_money(coop, coop.lin):
+        wait_until_late(coop, loan, days)
 
 
 def test_a_debtor_sees_the_lien_and_every_debt(town: Town) -> None:

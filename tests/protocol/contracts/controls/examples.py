@@ -11,7 +11,14 @@ from protocol.contracts.security.records import PAPER
 from protocol.vm.records import replace as replace_record
 from protocol.vm.records import to_value
 from tests.protocol.contracts.charges.charging import decide, set_balance
-from tests.protocol.contracts.controls.jobs import apply_for_loan, book, deposit, make_overdue, repay
+from tests.protocol.contracts.controls.jobs import (
+    apply_for_loan,
+    book,
+    deposit,
+    make_overdue,
+    repay,
+    without_money,
+)
 from tests.protocol.founded import DAY, DOC, c, staffed
 from tests.protocol.ledger_world import person
 
@@ -45,7 +52,8 @@ def prepare_examples():
     loan = make_overdue(coop, borrower)
     event = repay(coop, borrower, loan)
     coop.do(borrower, c("lending.ask_plan", borrower, loan, 1))
-    coop.wait(70 * DAY)  # the repayment has covered the next instalment too
+    with without_money(coop, borrower):
+        coop.wait(70 * DAY)  # the repayment has covered the next instalment too
     recent = coop.do(borrower, c("lending.repay", borrower, loan, 1)) and event + 1
     application = apply_for_loan(coop, member)
     coop.do(coop.committee[0], c("lending.give_reason", application, DOC))

@@ -10,7 +10,7 @@ from node.backoffice.accounting.tax_list import sum_other_entries, sum_taxes
 from node.backoffice.loans.loan_book import read_loan_book
 from node.backoffice.risk.portfolio import list_products
 from node.client.exports.class_names import name_class
-from node.client.exports.report_table import Table, make_columns
+from node.client.exports.report_table import Cell, Table, make_columns
 from node.common.i18n.message import _
 from node.common.journal.model import IN_ENGLISH, Days
 from node.store.store import Store
@@ -80,15 +80,10 @@ def compare_lists(source: Source) -> list[Comparison]:
 
 def tabulate_control_accounts(source: Source) -> Table:
     """Return the comparison as a report."""
-    tr = source.place.tr
-    rows = [
-        (
-            one.account_class,
-            name_class(one.account_class, tr),
-            *map(source.figure, (*one[1:], one.difference)),
-        )
-        for one in compare_lists(source)
-    ]
+    tr, rows = source.place.tr, list[tuple[Cell, ...]]()
+    for one in compare_lists(source):
+        amounts = map(source.figure, (one.listed, one.explained, one.booked, one.difference))
+        rows.append((one.account_class, name_class(one.account_class, tr), *amounts))
     return Table(tr("Control accounts"), _COLUMNS, rows)
 
 

@@ -2,6 +2,7 @@
 
 import shutil
 from contextlib import contextmanager
+from dataclasses import replace
 from datetime import date
 
 from node.backoffice.risk.day_balances import Books
@@ -12,7 +13,7 @@ from node.common.journal.postings import format_day
 from node.devtools.localnet.demo_coop import COOP, CREDIT, NAMES, SMALL_LOAN, YUAN, decide
 from node.devtools.localnet.demo_genesis import UTC_OFFSET_SECONDS, demo_address, demo_key
 from protocol import codec
-from protocol.builtins import NEWEST
+from protocol.builtins import LATEST, NEWEST
 from protocol.chain.receipt import decode_receipt
 from protocol.contracts.lending.product_records import get_terms
 from protocol.contracts.lending.records import LoanStatus, get_loan
@@ -59,7 +60,8 @@ def noon_of(text):
 class Village(SmallChain):
     def __init__(self, path, founded, *calls):
         self.path = path
-        programs = (((), (decide(LOAN, EASY_LOAN), *as_vote(*calls)), ()),)
+        product = decide(LOAN, EASY_LOAN, replace(COOP, registry=LATEST, versions=dict(NEWEST)))
+        programs = (((), (product, *as_vote(*calls)), ()),)
         super().__init__(path, noon_of(founded) * 1_000, is_village=True, more_programs=programs)
 
     @property

@@ -297,10 +297,8 @@ async def list_entries(call: Call, params: EntriesParams) -> TillEntries:
         postings = books.load(till, max(first, end - ENTRIES_MAX), end - 1)
         numbers = receipts.list_receipts(view, teller, params.asset, day)[-ENTRIES_MAX:]
     items = await call.work.collect(_show_entry(call, posting) for posting in join_reversals(postings))
-    transfers = await call.work.collect(
-        _show_transfer(call, ReceiptId(teller, params.asset, n)) for n in numbers
-    )
-    return TillEntries(items[::-1], end - first - len(postings), [one for one in transfers[::-1] if one])
+    shown = (_show_transfer(call, ReceiptId(teller, params.asset, n)) for n in reversed(numbers))
+    return TillEntries(items[::-1], end - first - len(postings), await call.work.collect(filter(None, shown)))
 
 
 def _show_transfer(call: Call, receipt: ReceiptId) -> TillEntry | None:

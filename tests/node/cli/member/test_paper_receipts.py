@@ -80,6 +80,17 @@ def test_s13_withdrawals_share_the_tills_numbers_and_the_day_counts_receipts(tow
     town.ok("till", "--yes cash in 11 700")
     town.coop.do(HOLDER, c("assets.transfer", HOLDER, person("m5"), 1, 10_000_00, None))
     approve(town, "cash reverse 13 --reason typo")
+    till = town.address("till")
+    entries = town.sign_in("till").call("staff_listTillEntries", officer=till, teller=till)
+    assert [(one["deposit"] or one["debit"])["receipt"] for one in entries["items"]] == [
+        13,
+        16,
+        15,
+        15,
+        14,
+        13,
+    ]
+    assert entries["transfers"] == []
     assert read_day(town) == {
         "cash paid in": (1, 700_00),
         "cash paid in, since reversed": (1, 9_000_00),

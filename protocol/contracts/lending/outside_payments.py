@@ -106,9 +106,8 @@ def count_loan_room(ctx: Context, number: int, asked: int, value_day: int) -> in
     books = [load_book(inside, number, loan)[0]]
     if LendingRules.of(ctx).value_dates:
         day = _find_first_day(ctx, number, value_day)
-        books = [
-            _attempt(ctx, partial(recall, ctx.view, LendingRules.of(ctx), number, day, today)) or books[0]
-        ]
+        past = _attempt(ctx, partial(recall, ctx.view, LendingRules.of(ctx), number, day, today))
+        books = books if past is None else [past]
     elif (day := _find_value_day(ctx, number, value_day)) < today and books[0].count_due() > asked:
         _attempt(ctx, lambda: books.append(repayments.recall(inside, number, loan, day)))
     due, payoff = min([book.count_due() for book in books]), min([book.count_payoff() for book in books])

@@ -128,13 +128,15 @@ def test_a_payment_is_backdated_to_the_cut_over_and_not_before_and_can_be_revers
     check_lending(world)
 
 
-def test_a_loan_that_was_called_in_reverses_nothing() -> None:
-    world = load_loan(collateral=(OldCollateral(HASH, 90_000),))
+def test_a_loan_that_version_3_called_in_reverses_nothing() -> None:
+    world = load_loan(versions={**CURRENT, "lending": 3}, collateral=(OldCollateral(HASH, 90_000),))
     world.gov(security.set_kind(0, haircut_bp=0, margin_bp=10_000), auth.grant_role(OFFICER, "valuer"))
     world.do(OFFICER, security.value(1, 1, 10, HASH))
     world.go_to(CUT_OVER + 8)
     world.do(OFFICER, lending.call_in(1))
     world.pay(ALICE, 1, 100)
+    assert world.code(OFFICER, lending.reverse(1, 1)) == LendingError.NOT_REVERSIBLE
+    world.upgrade("lending")
     assert world.code(OFFICER, lending.reverse(1, 1)) == LendingError.NOT_REVERSIBLE
 
 

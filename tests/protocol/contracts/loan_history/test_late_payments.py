@@ -103,7 +103,7 @@ def test_late_money_makes_the_set_offs_that_were_missed():
 
 def test_late_money_pays_on_the_due_day_under_a_mandate():
     coop = lend()
-    coop.do(coop.ada, c("lending.set_autopay", coop.ada, coop.loan, True))
+    coop.do(coop.ada, c("lending.start_autopay", coop.ada, coop.loan))
     transfer(coop, 20_000_00, "2026-07-01", "2026-07-25", names_loan=False)
     assert (coop.ask("lending", "rows", coop.loan)[0].paid_day, current(coop)) == (
         day_of("2026-07-15"),

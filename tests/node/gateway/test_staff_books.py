@@ -289,6 +289,21 @@ def test_an_item_of_the_approvals_queue_does_not_show_the_finding_that_it_names(
         assert journal["found"]["purpose"] == next(iter(texts), None)
 
 
+def test_the_general_ledger_describes_payments_and_never_quotes_a_finding(town):
+    def pay(digest):
+        return c("treasury.request", 1, who("tumaini"), 250_00, digest)
+
+    def book(digest):
+        return c("treasury.book", 1, (5020, 0, None), (2110, 0, None), 100_00, digest, 0)
+
+    file_note(town, "treasurer", "Cleaning", pay, topic="")
+    file_note(town, "treasurer", "No voucher.", book)
+    town.coop.do(who("treasurer2"), c("treasury.approve", 1))
+    town.coop.do(who("treasurer2"), c("treasury.approve_booking", 1))
+    _, payment, entry = report(town, "entries", accountClass=5020, **YEAR)["rows"]
+    assert payment[1].endswith(": Cleaning") and entry[1] == "journal entry no. 1"
+
+
 def test_a_sample_is_drawn_from_its_secret_within_the_engagement(town):
     coop, auditor, secret = town.coop, who(AUDITOR), bytes(range(32))
     engagement, day = engage(coop, 2), datetime.date(2026, 3, 1).isoformat()

@@ -265,3 +265,27 @@ def test_books_of_the_years_last_day_that_are_imported_in_january_count_for_that
     assert coop.table("balances", year=2026)[0]["savings"] == "10000.00"
     assert read_ledger(coop, "2026-01-01", "2026-12-31", "closing balance") == read_trial_balance(coop)
     coop.chain.store.close()
+
+
+def test_what_was_posted_late_before_the_upgrade_is_adjusted_by_its_class(tmp_path):
+    begins = datetime.fromisoformat("2026-12-20T06:00:00+03:00")
+    coop = StoredCoop(
+        tmp_path / "store", members=5, board=3, offices=OFFICES, officers="anybody", begins=begins, form=2
+    )
+    coop.elect("board", coop.directors)
+    coop.wait(15 * DAY)
+    bill = c("treasury.book", 1, (5020, 0, None), (2110, 0, None), 600_00, DOC, 2026)
+    coop.do(person("t2"), c("treasury.approve_booking", coop.do(person("t1"), bill)))
+
+    def list_expenses():
+        text = write_books(coop.chain.store, "csv", "", "2026-12-31", "ledger").content
+        return [
+            one["debit"]
+            for one in csv.DictReader(io.StringIO(text))
+            if one["class"] == "5020" and one["debit"]
+        ]
+
+    assert list_expenses() == []
+    coop.adopt_newest()
+    assert list_expenses() == ["600.00"]
+    coop.chain.store.close()

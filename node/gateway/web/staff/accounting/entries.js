@@ -15,7 +15,15 @@ import { capitalised, dayField, dayOfIso, isoDay, selectField, selected } from '
 import { accountName } from '../reports/table.js';
 import { mayOpen } from '../screens.js';
 import { holds } from '../user.js';
-import { descriptionOf, loadVouchers, payeeFields, recordVoucher, voucherButton, voucherFields, voucherText } from './vouchers.js';
+import {
+  descriptionOf,
+  loadVouchers,
+  payeeFields,
+  recordVoucher,
+  voucherButton,
+  voucherFields,
+  voucherText,
+} from './vouchers.js';
 
 /** @typedef {import('../list.js').Column} Column */
 
@@ -115,7 +123,10 @@ const sideOf = (choice, member) => {
 };
 
 const generalOptions = ({ lists, chart }) =>
-  [...lists.accounts, ...chart.named].map((one) => [one.sub ? `${one.code}.${one.sub}` : String(one.code), plainAccount(one)]);
+  [...lists.accounts, ...chart.named].map((one) => [
+    one.sub ? `${one.code}.${one.sub}` : String(one.code),
+    plainAccount(one),
+  ]);
 
 const bankOptions = (banks) =>
   banks.map(({ custodian }) => [
@@ -156,7 +167,9 @@ function describeCall({ lists, chart }, call, { isDone = false }) {
     plainAccount({
       code,
       holder,
-      name: [...lists.accounts, ...chart.named].find((one) => one.code === code && one.sub === sub)?.name ?? t(`accounting.class.${code}`),
+      name:
+        [...lists.accounts, ...chart.named].find((one) => one.code === code && one.sub === sub)?.name ??
+        t(`accounting.class.${code}`),
     });
   if (name === 'treasury.request') {
     const line = lists.lines.find((one) => one.line === values.line).name;

@@ -44,7 +44,8 @@ export const payeeFields = () =>
     : [];
 
 /** The text of a voucher, from the values of its form. @param {any} values */
-export const voucherText = ({ description, paidTo, invoice }) => [description, paidTo, invoice].filter(Boolean).join(' · ');
+export const voucherText = ({ description, paidTo, invoice }) =>
+  [description, paidTo, invoice].filter(Boolean).join(' · ');
 
 /**
  * Keep what `voucherFields` has read. Returns the digest for the entry, and the calls that put it on file.

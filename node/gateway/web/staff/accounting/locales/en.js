@@ -179,7 +179,8 @@ export const TEXTS = {
   'review.differs': 'This list is not the one for which the review was filed. Decline the request, and begin again.',
   'review.last': 'Review {number} was completed on {time}.',
   'review.incomplete': 'This server lacks some records of the period, so exceptions may be missing.',
-  'review.notRunning': 'This co-op’s rules have no monthly review yet. The board can adopt it with the newest contracts.',
+  'review.notRunning':
+    'This co-op’s rules have no monthly review yet. The board can adopt it with the newest contracts.',
   'accounting.yearEnd': '{year} year end',
   'accounting.year.running': 'In progress',
   'accounting.year.over': 'Ended, not closed',

@@ -431,7 +431,7 @@ def test_nothing_that_people_do_between_the_parts_makes_one_fail() -> None:
     world.put(BOOK, 3)
     world.finish()
     world.go_to(CUT_OVER + 2)
-    assert world.ask("savings", "account", 1).balance == 200_000 - 20_940
+    assert world.ask("savings", "account", 1).balance == 200_000 - (20_940 - 700), "her account pays first"
     assert world.trial_balance()[3990] == 0
     check_lending(world)
 

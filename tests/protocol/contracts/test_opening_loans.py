@@ -182,6 +182,7 @@ def test_it_is_collected_from_the_first_night_on() -> None:
     saved = (deposit(1, 1, 1_100), deposit(2, 2, 30_000))
     guarantees = (OldGuarantee(2, 2, 30_000), OldGuarantee(3, None, 0))
     world = load_loan(*saved, totals={2020: -31_100}, guarantees=guarantees, product={"enforce_days": 30})
+    world.spend_all(ALICE)
     world.go_to(CUT_OVER + 1)
     assert show(world)[:2] == (0, 0)
     assert [world.ask("savings", "account", n).balance for n in (1, 2)] == [0, 10_000]

@@ -198,10 +198,10 @@ def test_nobody_settles_for_a_living_member():
 def test_a_reversed_deposit_is_repaid_and_a_former_member_withdraws_the_rest():
     coop, ada, *_ = open_sacco()
     save(coop, ada, 3_000_00)
+    resign(coop, ada)
     receipt, _ = counter.take(coop, ada, 700_00)
     counter.spend(coop, ada)
     counter.reverse(coop, receipt)
-    resign(coop, ada)
     assert (plan(coop, ada).reversals, settle(coop, ada).code) == (700_00, 0)
     assert (counter.owed(coop, ada), balance(coop, ada)) == (0, 2_300_00)
     coop.wait(2 * DAY)

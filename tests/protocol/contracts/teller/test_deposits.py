@@ -21,7 +21,7 @@ from protocol.vm.view import View
 from tests.bench.gas_cases import by, keep_gas_case, tagged
 from tests.protocol.calls import assets, savings, teller
 from tests.protocol.contracts.charges.charging import decide
-from tests.protocol.contracts.controls.jobs import lend
+from tests.protocol.contracts.controls.jobs import lend, without_money
 from tests.protocol.contracts.teller.counter import (
     CURRENT,
     LARGE,
@@ -65,7 +65,8 @@ def wait_until(coop, day):
 def lend_until_due(coop, member, days_later=0):
     """Return a loan whose first instalment fell due so many days ago."""
     loan = lend(coop, member)
-    wait_until(coop, book_of(coop, loan).row(0).due_day + days_later)
+    with without_money(coop, member):
+        wait_until(coop, book_of(coop, loan).row(0).due_day + days_later)
     return loan
 
 
@@ -191,7 +192,8 @@ def test_a_payment_counts_from_its_value_day_and_is_reversed_whole(coop, member,
     loan = lend_until_due(coop, member)
     due, day = book_of(coop, loan).count_due(), coop.today
     coop.do(coop.till, c("assets.cash_in", coop.till, member, 1, due, b"in"))
-    coop.wait(20 * DAY)
+    with without_money(coop, member):
+        coop.wait(20 * DAY)
     late, before, ctx = book_of(coop, loan).count_due(), current(coop, member), open_context(coop)
     moves = allocate(ctx, member.address, 1, due, (Part(LOAN, loan, due),) if is_named else (), day)
     coop.state.apply(ctx.view.collect_writes())
@@ -205,7 +207,8 @@ def test_a_payment_counts_from_its_value_day_and_is_reversed_whole(coop, member,
     assert (book_of(coop, loan).count_due(), current(coop, member)) == (late, before - due)
 
 
-def test_a_value_day_pays_only_what_was_due_then_and_goes_back_no_further_than_backdating(coop, member):
+def test_in_version_3_a_value_day_pays_what_was_due_then_and_goes_back_no_further_than_backdating(member):
+    coop = staffed(form=2)
     loan = lend_until_due(coop, member)
     instalment, day = book_of(coop, loan).count_due(), coop.today
     coop.wait(BACKDATE_DAYS_MAX * DAY)
@@ -298,7 +301,8 @@ def test_a_pending_split_counts_for_the_loan_from_the_day_of_the_cash(coop, memb
     loan = lend_until_due(coop, member)
     due, day = book_of(coop, loan).count_due(), coop.today
     hold = coop.do(coop.till, deposit(coop, member, LARGE, (LOAN, loan, due)))
-    coop.wait(10 * DAY)
+    with without_money(coop, member):
+        coop.wait(10 * DAY)
     assert book_of(coop, loan).count_due() > due
     assert_refused(coop, TILL2, c("assets.confirm_cash", hold), DepositError.SPLIT)
     assert list_moves(coop.send(TILL2, c("teller.confirm", hold))) == [

@@ -416,8 +416,8 @@ def test_a_reversal_gives_the_history_without_the_payment() -> None:
     other.run()
     assert bank.code(OFFICER, lending.reverse(loan, event=1)) == LendingError.NO_EVENT
     assert bank.code(OFFICER, lending.reverse(loan, event=9)) == LendingError.NO_EVENT
-    assert replace(bank.stored(loan), events=0, as_of=0, notices=0) == replace(
-        other.stored(loan), events=0, as_of=0, notices=0
+    assert replace(bank.stored(loan), events=0, next_day=0, notices=0) == replace(
+        other.stored(loan), events=0, next_day=0, notices=0
     )
     assert bank.rows_of(loan) == other.rows_of(loan)
     assert bank.books() == other.books()

@@ -60,6 +60,14 @@ def test_an_estate_that_nobody_opens_pays_after_180_days_and_before_the_guaranto
     assert is_frozen(View(coop.state), account_key(ada.address, Chart.FREE_BALANCE, 1))
 
 
+def test_what_neither_the_estate_nor_the_guarantor_covers_is_charged_off():
+    coop, ada, *_ = sacco()
+    loan, _ = guarantee(coop, pledge=10_000_00)
+    report_death(coop, ada)
+    go_to(coop, "2026-12-12")
+    assert (status(coop, loan), coop.ask("lending", "claim", loan).owed) == ("charged off", 20_600_00)
+
+
 def quick_product(coop):
     return loan_product(
         coop, no_income_after="31 days", enforced_after="30 days", written_off_after="40 days"

@@ -54,7 +54,7 @@ def test_questions_are_asked_at_a_terminal(coopd, tmp_path):
     sample = Sample("01", tmp_path)
     given = ("--currency", "KES", "--share-price", "500", "--funds", "Social fund")
     keyboard, terminal = pty.openpty()
-    os.write(keyboard, b"yes\nconfirm\n")
+    os.write(keyboard, b"yes\nconfirm\nno\n")
     done = coopd("import", "resolve", sample.folder, *given, stdin=terminal)
     os.close(keyboard)
     os.close(terminal)
@@ -63,6 +63,7 @@ def test_questions_are_asked_at_a_terminal(coopd, tmp_path):
         "cut-over day is 2026-11-30, according to the files",
         "surplus is 19,375.00",
         "'yes' is not one of",
+        "loan contracts allow",
     ):
         assert said in done.stderr
     assert "cut_over = 2026-11-30" in (sample.folder / "answers.toml").read_text()

@@ -34,6 +34,6 @@ VERSION_2: Final = replace(
         paper.enter_paper_deposit,
         paper.enter_paper_withdrawal,
     ),
-    events=(*CONTRACT.events, *event_types(paper.PaperReceiptEntered)),
+    events=(*CONTRACT.events, *event_types(paper.PaperReceiptEntered, debits.DebitReceiptIssued)),
     errors=(*CONTRACT.errors, *ReceiptError.types()),
 )

@@ -12,7 +12,7 @@ from protocol import codec
 from protocol.contracts.acts import Act, Control, DutyKind
 from protocol.contracts.allocation import Move, Target, reverse_allocation, undo_moves
 from protocol.contracts.assets import cash
-from protocol.contracts.assets.deposits import CASHIER, ReceiptIssued, compute_ref
+from protocol.contracts.assets.deposits import CASHIER, compute_ref
 from protocol.contracts.assets.receipts import (
     RECEIPTS,
     Receipt,
@@ -54,11 +54,20 @@ from protocol.vm import gas
 from protocol.vm.context import Context, fail
 from protocol.vm.contract import Owner
 from protocol.vm.declare import method
+from protocol.vm.events import EventRecord, event
 from protocol.vm.records import replace
 from protocol.vm.values import AssetId
 
 _CHARGES: Final = (PostingCode.CHARGE, PostingCode.CHARGE_TAX)
 _OUTGOING: Final = (PostingCode.CASH_OUT, PostingCode.PAYMENT)
+
+
+@event(ID, 121, zh="出纳{teller}已为取款或转账开出{receipt}号收据")
+class DebitReceiptIssued(EventRecord):
+    """A withdrawal or transfer has got the next receipt number of a till."""
+
+    teller: Address
+    receipt: ReceiptNumber
 
 
 def _describe_receipt(*_: object) -> Act:
@@ -104,7 +113,7 @@ def record_debit(ctx: Context, teller: Address, member: Address, asset: int, sli
     row = Receipt(member, amount, slip, environment.day, ReceiptState.CREDITED, environment.day)
     RECEIPTS.put(view, receipt.key, row)
     DEBITS.put(view, receipt.key_in(DEBITS), debit)
-    ctx.emit(ReceiptIssued(teller, receipt.receipt))
+    ctx.emit(DebitReceiptIssued(teller, receipt.receipt))
     return receipt
 
 

@@ -11,6 +11,7 @@ from protocol.contracts.lending.cancellation import CANCEL_DAYS_MAX
 from protocol.contracts.lending.errors import CancellationError, LendingError
 from protocol.contracts.lending.records import LoanStatus
 from tests.bench.gas_cases import gov, keep_gas_case
+from tests.protocol.calls import lending
 from tests.protocol.contracts.bank.banked import total
 from tests.protocol.contracts.charges.charging import balance, change, decide, set_balance
 from tests.protocol.contracts.lending_world import check_sums
@@ -53,7 +54,7 @@ def cancel(coop, *second):
 def test_m19_a_cancelled_loan_leaves_nothing_in_either_year(days):
     coop = lend()
     assert balance(coop, coop.ada) == 117_360_00
-    keep_gas_case(coop, gov(c("lending.cancel_disbursement", coop.loan, DOC)))
+    keep_gas_case(coop, gov(lending.cancel_disbursement(coop.loan, DOC)))
     coop.wait(days * DAY)
     assert cancel(coop, coop.ada) == ControlsError.SIGNATURES
     assert cancel(coop) == 0
@@ -91,7 +92,7 @@ def test_m19_the_board_releases_the_rest_of_its_own_claim_and_not_a_guarantors(p
     release, too_much = (c("lending.release_claim", loan, claim.owed - 50_000_00 + more) for more in (0, 1))
     assert coop.send(coop.directors[0], release, beside=coop.directors[1:2]).code == ControlsError.SIGNATURES
     assert coop.request(coop.directors[0], too_much).code == CancellationError.ABOVE_CLAIM
-    keep_gas_case(coop, gov(release))
+    keep_gas_case(coop, gov(lending.release_claim(loan, claim.owed - 50_000_00)))
     assert coop.resolve(release)[1] == 0
     bos = balance(coop, coop.bo)
     set_balance(coop, ada, 30_000_00)

@@ -19,6 +19,7 @@ from protocol.money import days_from_date
 from protocol.vm.program import TAG_RESULT, acted_by
 from protocol.vm.view import View
 from tests.bench.gas_cases import by_both, keep_gas_case
+from tests.protocol.calls import teller
 from tests.protocol.contracts.charges.charging import PAY_OUT_PRICE, balance, decide, make, total_of
 from tests.protocol.contracts.controls.letters import give_letter
 from tests.protocol.contracts.controls.office import TILL2, open_office
@@ -159,7 +160,11 @@ def test_a_paper_receipt_needs_a_second_officer_a_recent_day_and_a_new_slip(desk
 
     assert send(1) == send(1, TILL2) == send(1, desk.ada) == ControlsError.SIGNATURES
     assert send(-1, coop.manager) == send(PAPER_DAYS_MAX + 1, coop.manager) == ReceiptError.SLIP_DAY
-    keep_gas_case(coop, by_both(coop.till, coop.manager, enter(desk, 500_00, 2)))
+    terms, day = (coop.till, desk.ada, 1, 500_00, b"G"), coop.today - 2
+    keep_gas_case(coop, by_both(coop.till, coop.manager, teller.enter_paper_deposit(*terms, (0,), day)))
+    keep_gas_case(
+        coop, by_both(coop.till, coop.manager, teller.enter_paper_withdrawal(*terms, desk.book, day))
+    )
     assert send(PAPER_DAYS_MAX, coop.manager) == 0
     assert send(1, coop.manager) == AssetsError.REF_USED
 
@@ -232,7 +237,10 @@ def test_s7_a_transfer_is_reversed_wherever_it_went(desk, target):
 def test_the_payee_owes_what_is_spent_of_a_reversed_transfer_and_the_rest_is_held(desk):
     coop, bo = desk.coop, desk.bo
     transfer = c("assets.transfer", desk.ada, bo, 1, 8_000_00, None)
-    keep_gas_case(coop, by_both(coop.till, desk.ada, acted_by(1, transfer), desk.numbering))
+    keep_gas_case(
+        coop,
+        by_both(coop.till, desk.ada, acted_by(1, transfer), teller.issue_receipt(coop.till, desk.ada, 1)),
+    )
     assert desk.serve(transfer).code == 0
     coop.do(bo, c("assets.transfer", bo, coop.members[22], 1, 15_000_00, None))
     request, _ = coop.file(coop.till, (), desk.reversal())

@@ -12,18 +12,16 @@ from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.legs import leg
 from protocol.contracts.lending import year_end
 from protocol.contracts.lending.book import Book
-from protocol.contracts.lending.decisions import get_committee_actor
 from protocol.contracts.lending.disbursement_charges import include_charges, list_charges
 from protocol.contracts.lending.errors import CancellationError
 from protocol.contracts.lending.events import ReasonGiven
 from protocol.contracts.lending.posting import catch_up_year, load_book, save_state
-from protocol.contracts.lending.privacy import check_concerned
 from protocol.contracts.lending.product_records import ledger_key
 from protocol.contracts.lending.records import (
+    BY_OFFICER,
     EVENTS,
     ID,
     LENT,
-    LOAN_OFFICER,
     LoanId,
     LoanStatus,
     State,
@@ -40,11 +38,10 @@ from protocol.contracts.members.records import MemberId, get_member
 from protocol.contracts.security import api as security
 from protocol.contracts.treasury import cut_off
 from protocol.contracts.treasury.paid_charges import refund_charges
-from protocol.contracts.treasury.records import holds_any
 from protocol.errors import Code
 from protocol.money import check_amount
 from protocol.vm.context import Context, fail
-from protocol.vm.contract import GOV, Signed
+from protocol.vm.contract import GOV
 from protocol.vm.declare import method
 from protocol.vm.events import EventRecord, event
 from protocol.vm.keys import uint_key
@@ -96,12 +93,9 @@ def _read(ctx: Context, number: int) -> _Disbursement:
 
     The hash of the accepted terms proves the fee and the charges. It fits no top-up and no imported loan.
     """
-    check_concerned(ctx, number)
     view, loan = ctx.view, get_loan(ctx.view, number, LoanStatus.ACTIVE)
     book, stored = load_book(ctx, number, loan)
     check_not_own(ctx, number, loan)
-    if not holds_any(ctx, LOAN_OFFICER):
-        get_committee_actor(ctx, book.product, get_member(view, loan.member))
     if ctx.environment.day - loan.start > CANCEL_DAYS_MAX:
         fail(
             CancellationError.NOT_CANCELLABLE,
@@ -132,10 +126,9 @@ def _describe(ctx: Context, loan: int, _reason: bytes) -> Act:
 @method(
     ID,
     120,
-    Signed(),
-    GOV,
+    *BY_OFFICER,
     gas=2_000,
-    control=Control(DutyKind.WAIVER, _describe, (LOAN_OFFICER, "credit")),
+    control=Control(DutyKind.WAIVER, _describe),
     voted_like=reschedule,
     zh="撤销{loan}的放款，退还手续费和收费",
 )
@@ -143,7 +136,7 @@ def cancel_disbursement(ctx: Context, loan: LoanId, reason: Annotated[Hash, "of 
     """Cancel a loan without repayments whose money is still there; returns what is taken back.
 
     Rules: 1. the fee, the charges and the interest are undone, and the security is released. 2. a loan
-        officer or committee member calls it with a second officer. Without `controls`, only a vote can.
+        officer calls it with a second officer. Without `controls`, only a vote can.
 
     Raises:
         CallFailed: COMMITTEE, ROLE, NOT_CANCELLABLE, MONEY_GONE.

@@ -274,7 +274,7 @@ def cancel_disbursement(history):
     if found := history.pick_row(LOANS, where=lambda loan: loan.is_open and history.today - loan.start < 40):
         number, loan = found
         history.fund(history.account_of(loan.member), loan.principal)
-        history.call("lending.cancel_disbursement", by=history.officer("credit"), loan=number)
+        history.call("lending.cancel_disbursement", loan=number)
 
 
 @moves.add("release_claim", weight=0.3)

@@ -420,6 +420,8 @@ def test_a_reversal_gives_the_history_without_the_payment() -> None:
         other.stored(loan), events=0, next_day=0, notices=0
     )
     assert bank.rows_of(loan) == other.rows_of(loan)
+    for world in (bank, other):
+        world.days(1)
     assert bank.books() == other.books()
     check_lending(bank)
 

@@ -55,6 +55,7 @@ def prepare_examples():
     with without_money(coop, borrower):
         coop.wait(70 * DAY)  # the repayment has covered the next instalment too
     recent = coop.do(borrower, c("lending.repay", borrower, loan, 1)) and event + 1
+    set_balance(coop, borrower, 0)  # so that no set-off pays the penalties
     application = apply_for_loan(coop, member)
     coop.do(coop.committee[0], c("lending.give_reason", application, DOC))
     product = coop.read(query_product.question(1)).terms
@@ -69,6 +70,7 @@ def prepare_examples():
     coop.checked(coop.directors[-1], c("treasury.open_stream", 1, member, 1, 1, start, start + 1))
     payment = coop.do(member, c("treasury.request", 1, member, share, DOC))
     booking = book(coop, coop.directors[-1], member, 1)
+    coop.bring_cash(coop.till, coop.members[24], share)
     hold = coop.do(teller, deposit(coop, member, 60, teller))
     coop.do(teller, deposit(coop, lost, 1, teller))
     coop.do(lost, c("shares.buy", lost, 1, 1), c("shares.request_transfer", lost, 1, 1, coop.number[member]))

@@ -422,6 +422,7 @@ def test_a_reversal_gives_the_history_without_the_payment() -> None:
     assert bank.rows_of(loan) == other.rows_of(loan)
     for world in (bank, other):
         world.days(1)
+        world.pay(ALICE, loan, 1)  # books the penalty in both, since the night visits only the replayed loan
     assert bank.books() == other.books()
     check_lending(bank)
 

@@ -17,7 +17,6 @@ from tests.protocol.contracts.controls.jobs import (
     deposit,
     make_overdue,
     repay,
-    without_money,
 )
 from tests.protocol.founded import DAY, DOC, c, staffed
 from tests.protocol.ledger_world import person
@@ -52,10 +51,10 @@ def prepare_examples():
     loan = make_overdue(coop, borrower)
     event = repay(coop, borrower, loan)
     coop.do(borrower, c("lending.ask_plan", borrower, loan, 1))
-    with without_money(coop, borrower):
-        coop.wait(70 * DAY)  # the repayment has covered the next instalment too
-    recent = coop.do(borrower, c("lending.repay", borrower, loan, 1)) and event + 1
     set_balance(coop, borrower, 0)  # so that no set-off pays the penalties
+    coop.wait(70 * DAY)  # the repayment has covered the next instalment too
+    set_balance(coop, borrower, 1)
+    recent = coop.do(borrower, c("lending.repay", borrower, loan, 1)) and event + 1
     application = apply_for_loan(coop, member)
     coop.do(coop.committee[0], c("lending.give_reason", application, DOC))
     product = coop.read(query_product.question(1)).terms

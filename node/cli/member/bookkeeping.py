@@ -239,7 +239,7 @@ def _describe(row: dict[str, Any], words: CallParser) -> str:
     plain = kind_value(shape_of(bookings.BookingAnswer).kind, row, session.home.chain().hrp, "booking")
     record = from_value(bookings.BookingAnswer, plain).record
     has_dates = _fetch_rules(words).dated_vouchers
-    day = run_query(words.client, "treasury_voucherDay", booking=row["booking"]) if has_dates else None
+    day = words.client.call("treasury_voucherDay", booking=row["booking"])["value"] if has_dates else None
     names = tr(", ").join(map(session.home.name_of, record.approvals)) or tr("nobody yet")
     text = tr(
         "journal entry {number} requested by {who}: {call}\n  approved by {names}",

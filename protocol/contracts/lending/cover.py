@@ -166,7 +166,7 @@ def has_security(view: View, number: int, loan: Loan) -> bool:
     return bool(
         (ended is not None and ended.was_secured)
         or list_guarantees(view, number)
-        or list_collateral(view, number)
+        or any(piece.asset or piece.valuations for _, piece in list_collateral(view, number))
         or locks_savings(view, number, loan)
     )
 

@@ -135,7 +135,7 @@ def test_a_guarantor_who_pays_before_the_debtor_is_a_finding(monkeypatch):
             default(history)
     steps = [*history.steps, Wait(33 * DAY)]
     assert findings.replay(history.setup, steps) is None
-    monkeypatch.setattr(collection, "take_from_account", lambda *_: 0)
+    monkeypatch.setattr(collection, "take_from_savings", lambda *_: 0)
     assert findings.replay(history.setup, steps) == "a guarantor is charged while the debtor holds money"
 
 

@@ -3,6 +3,7 @@
 import pytest
 
 from tests.node.cli.member.founded_shell import StoredCoop, found, open_town
+from tests.protocol.contracts.bank.banked import import_rows
 from tests.protocol.contracts.controls.office import current_account, enter, found_sacco, read_shillings
 from tests.protocol.founded import DAY, DOC, FORM, c
 from tests.protocol.ledger_world import person
@@ -173,6 +174,7 @@ def test_staff_file_the_closing_of_a_year_and_only_the_board_passes_it(town):
     coop = town.coop
     coop.run(seconds=365 * DAY)
     coop.wait(DAY)
+    import_rows(coop, [])
     request, _ = coop.file(person(BOOKKEEPER), (), c("treasury.close_year", 1, 2026))
     assert coop.approve(person(MANAGER), request).code != 0
     for name in DIRECTORS[:3]:

@@ -32,6 +32,7 @@ RANKS = {
         assets.create assets.set_status assets.set_cashier assets.set_custodian assets.lift_freeze
         lending.approve lending.reject lending.reschedule lending.create_product lending.close_product
         lending.waive_outage lending.create_product_with_options lending.write_off lending.grant_plan
+        lending.create_product_with_set_off lending.cancel_disbursement lending.release_claim
         charges.create_charge charges.set_price charges.end_charge charges.waive
         bank.add_employer bank.change_employer bank.end_employer
         savings.create_product savings.set_rates credit.set_table security.set_limits security.set_kind

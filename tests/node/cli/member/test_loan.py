@@ -17,6 +17,8 @@ from node.common.parsing import BadInput
 from node.devtools.localnet.demo_genesis import demo_address, demo_phrase
 from node.gateway.methods import loan as rpc
 from protocol.contracts.lending.records import OFFER_DAYS, LoanStatus
+from protocol.contracts.member_claims import count_collectable
+from protocol.vm.view import View
 from tests.node.cli.member.in_process import open_session
 from tests.node.small_chain import SmallChain
 from tests.protocol.calls import savings
@@ -70,7 +72,11 @@ def test_a_member_sees_what_becomes_of_an_application(chain: SmallChain, capsys:
 def test_an_officer_gives_a_payment_its_value_date(chain: SmallChain, capsys: Output) -> None:
     loan.accept(1)
     assert "Borrow 600.00 CNY as loan 1, receive 594.00 CNY after the fee" in capsys.readouterr().err
+    with chain.store.view() as state:
+        balance = count_collectable(View(state), demo_address("ada"), 1)
+    chain.commit(chain.pay("ada", "bo", balance))  # Otherwise set-off pays the instalment.
     chain.commit_later(40 * DAY)
+    chain.commit(chain.pay("bo", "ada", balance))
     loan.repay(1, "53.31")
     loan.show()
     assert "days overdue: still rated sound, first reminder sent" in capsys.readouterr().out
@@ -101,7 +107,7 @@ def test_all_is_said_in_chinese(chain: SmallChain, capsys: Output) -> None:
     loan.prepay(1)
     loan.show(loan=1)
     shown = "".join(capsys.readouterr())
-    names = r"small loan|loan with guarantors|ada|tx1\w+|0x\w+|（[a-z_.]+）"
+    names = r"small loan|loan with guarantors|ada|--autopay|tx1\w+|0x\w+|（[a-z_.]+）"
     assert re.findall(".*[A-Za-z].*", re.sub(names, "", shown)) == []
     assert "贷款年化利率" in shown and "1 号贷款   600.00 元，分 12 期   已还清" in shown
 

@@ -16,7 +16,7 @@ from node.devtools.localnet import demo_genesis
 from protocol.builtins import LATER_VERSIONS
 from protocol.contracts import privacy
 from protocol.contracts.registry.upgrades import upgrade
-from protocol.contracts.savings.contract import VERSION_3
+from protocol.contracts.savings.contract import VERSION_4
 from protocol.params import UPGRADE_RETRY_SECONDS
 from tests.node.cli.member.in_process import open_session
 from tests.node.small_chain import SmallChain
@@ -80,8 +80,8 @@ def test_a_new_chain_has_nothing_to_decide(chain: SmallChain, capsys: pytest.Cap
 
 @pytest.mark.parametrize("chain", [((), False)], indirect=True)
 def test_another_fingerprint_gets_neither_our_words_nor_our_signature(chain: SmallChain) -> None:
-    strange = upgrade.instruction(VERSION_3.id, 3, bytes(32), "", 0)
-    assert explain_upgrade(make_upgrade(VERSION_3)) and not explain_upgrade(strange)
+    strange = upgrade.instruction(VERSION_4.id, 4, bytes(32), "", 0)
+    assert explain_upgrade(make_upgrade(VERSION_4)) and not explain_upgrade(strange)
     chain.commit(chain.sign_as_board(strange))
     assert session.client().call("registry_upgrades")["value"]
     assert make_announcement(chain.executor, chain.operators[0].node_key, int(time.time())) is None
@@ -90,9 +90,9 @@ def test_another_fingerprint_gets_neither_our_words_nor_our_signature(chain: Sma
 @pytest.mark.parametrize("chain", [((), False)], indirect=True)
 def test_each_validator_says_once_that_it_has_what_is_decided(chain: SmallChain) -> None:
     chain.commit(
-        chain.sign_as_board(upgrade.instruction(VERSION_3.id, 3, VERSION_3.compute_fingerprint(), "", 0))
+        chain.sign_as_board(upgrade.instruction(VERSION_4.id, 3, VERSION_4.compute_fingerprint(), "", 0))
     )
-    assert [one.contract for one in list_newer(session.client().call) if one.is_decided] == [VERSION_3]
+    assert [one.contract for one in list_newer(session.client().call) if one.is_decided] == [VERSION_4]
     *validators, spare = [one.node_key for one in chain.operators]
     now = int(time.time())
     assert make_announcement(chain.executor, spare, now) is None
@@ -102,4 +102,4 @@ def test_each_validator_says_once_that_it_has_what_is_decided(chain: SmallChain)
         chain.commit(signed)
         assert make_announcement(chain.executor, key, now) is None
     chain.commit_later(UPGRADE_RETRY_SECONDS)
-    assert session.client().call("registry_versions")["value"] == [{"contract": VERSION_3.id, "version": 3}]
+    assert session.client().call("registry_versions")["value"] == [{"contract": VERSION_4.id, "version": 4}]

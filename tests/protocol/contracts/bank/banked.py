@@ -102,7 +102,7 @@ def import_call(statement, account=1):
 def approve_statement(coop, rows, account=1, **changes):
     """Have the bookkeeper file a statement and officers approve it; returns its batch and its parts."""
     statement, parts = make_statement(coop, rows, account, **changes)
-    is_large = statement.credits >= 1_000 * coop.share  # the default review limit
+    is_large = statement.credits >= 500_000_00  # the SACCO's review limit
     approvers = coop.treasurers[:1] + (coop.directors[:1] if is_large else [])
     assert coop.file(coop.bookkeeper, approvers, import_call(statement, account))[1] == 0
     return get_linked(View(coop.state), account).batch, parts

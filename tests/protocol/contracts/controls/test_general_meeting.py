@@ -9,6 +9,7 @@ from protocol.contracts.voting.records import ProposalState
 from protocol.money import days_from_date
 from protocol.vm.program import NO_ACTOR
 from protocol.vm.records import to_value
+from tests.protocol.contracts.bank.banked import import_rows
 from tests.protocol.contracts.controls.letters import admit, give_letter, serve, sign_at_counter
 from tests.protocol.contracts.controls.office import TILL2, enter, read_shillings, sign
 from tests.protocol.founded import DAY, DOC, TERM, c
@@ -42,6 +43,7 @@ def plan_dividend(coop, members):
         coop, enter(coop, coop.bookkeeper, (4020, 0, None), 40_000, debit=(1610, 0, None)), coop.manager
     ) == [True]
     coop.wait((days_from_date(2027, 1, 3) - coop.today) * DAY)
+    import_rows(coop, [])
     coop.checked(coop.directors[0], c("treasury.close_year", 1, 2026))
     line = Line("dividend", Measure(Source.SHARES, 1, Sample.DAILY), 0, len(members) * 100_00)
     coop.checked(coop.directors[0], c("surplus.plan", 1, 2026, (to_value(line),), ()))

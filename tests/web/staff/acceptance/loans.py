@@ -118,7 +118,10 @@ def step_19_a_loan_is_rescheduled_a_repayment_reversed_and_a_loan_written_off(pe
     reschedule(people)
     reverse_a_repayment(people)
     # Savings cover every loan of the sample that is late enough, so the write-off leaves no loss.
-    write_off(people, ARREARS_LOAN, "Rehema Talusi").see("Taken from security 20,655.00")
+    # Of the 20,655.00 owed, the reversed 200.00 come from her current account first.
+    write_off(people, ARREARS_LOAN, "Rehema Talusi").see(
+        "Taken from security 20,455.00", "Taken from security 200.00"
+    )
 
 
 def write_off_a_loss(people):

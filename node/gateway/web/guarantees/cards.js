@@ -100,6 +100,7 @@ export const requestCards = ({ requests }, accounts) =>
       figure(t('guarantee.asked'), one.amount),
       more(),
       hint(accounts.length ? t('guarantee.risk') : t('guarantee.noSavings')),
+      accounts.length > 0 && hint(t('guarantee.reversal')),
       h(
         'div.pair',
         accounts.length > 0 && offerButton(t('guarantee.accept'), accounts, { ...one, more }),

@@ -15,6 +15,7 @@ from node.wallet.activation import DESK, letter_policy
 from protocol import params
 from protocol.chain.validators import EngineKind, EpochRecord
 from protocol.contracts.charging.records import CHARGE_BANDS_MAX, CHARGES_MAX
+from protocol.contracts.lending.clearing import CLEARING_DAYS
 from protocol.contracts.lending.records import BACKDATE_DAYS_MAX, LOANS_OPEN_MAX
 from protocol.contracts.policies import LeafTag, is_met, read_policy
 from protocol.contracts.savings.records import ACCOUNTS_MAX
@@ -164,6 +165,7 @@ def test_the_limits() -> None:
         "Open loans of a member": LOANS_OPEN_MAX,
         "Instalments of a loan": ROWS_MAX,
         "Days by which a repayment can be backdated": BACKDATE_DAYS_MAX,
+        "Days until a repayment from outside frees security": CLEARING_DAYS,
         "Charges in force": CHARGES_MAX,
         "Bands of a charge": CHARGE_BANDS_MAX,
         "Open proposals of a member": OPEN_PER_MEMBER_MAX,

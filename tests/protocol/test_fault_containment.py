@@ -290,8 +290,8 @@ def test_a_fault_in_one_loan_puts_it_off_and_the_others_are_aged(monkeypatch):
     first, bad, last = [world.borrow(who) for who in (ALICE, BOB, CAROL)]
     touch = daily_job.touch
 
-    def buggy(ctx, loan):
-        touch(ctx, loan)
+    def buggy(ctx, loan, *earlier):
+        touch(ctx, loan, *earlier)
         if loan == bad:
             write_and_raise(ctx)
 

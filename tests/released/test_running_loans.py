@@ -17,7 +17,7 @@ from protocol.builtins import NEWEST, REGISTRY
 from protocol.contracts import auth
 from protocol.contracts.controls.officers import Officers
 from protocol.contracts.lending.queries import query_rows, query_state
-from protocol.contracts.lending.records import LOANS, LoanStatus
+from protocol.contracts.lending.records import EVENTS, LOANS, LoanStatus
 from protocol.contracts.policies import address_of_key
 from protocol.contracts.voting.records import Vote
 from protocol.transition import rules_of
@@ -130,6 +130,14 @@ def list_running(coop):
     return [LOANS.parts(key)[0] for key, loan in rows if loan.status == LoanStatus.ACTIVE]
 
 
+def read_debt(coop, loan):
+    """Return what is due and the payoff, both before payments and penalties; and the penalties."""
+    state = coop.read(query_state.question(loan))
+    paid = sum(one.amount for _, one in EVENTS.scan(View(coop.state), loan) if not one.is_reversed)
+    penalties = state.record.penalty_charged
+    return (state.due + paid - penalties, state.payoff + paid - penalties), penalties
+
+
 @pytest.mark.parametrize("archive", ARCHIVES, ids=name_of)
 def test_a_stored_co_op_takes_the_newest_versions_and_its_loans_keep_their_schedules(archive, tmp_path):
     unpack(archive, tmp_path / "stored", own_port())
@@ -156,5 +164,6 @@ def test_a_stored_co_op_takes_the_newest_versions_and_its_loans_keep_their_sched
     assert running
     assert list_agreed(coop.list_schedules(running)) == list_agreed({loan: stored[loan] for loan in running})
     for loan in running:
-        now, before = (one.read(query_state.question(loan)) for one in (coop, unchanged))
-        assert (now.due, now.payoff, now.days_late) == (before.due, before.payoff, before.days_late)
+        # The new rules set off held money sooner, which changes only what is paid and the penalties.
+        (now, penalties), (before, earlier_penalties) = (read_debt(one, loan) for one in (coop, unchanged))
+        assert now == before and penalties <= earlier_penalties

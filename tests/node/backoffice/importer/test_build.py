@@ -6,7 +6,8 @@ from datetime import date, timedelta
 import pytest
 
 from node.backoffice.importer.activation_codes import erase_codes, open_codes
-from node.backoffice.importer.import_calls import LINE_NAME_BYTES_MAX, MISFITS_SHOWN_MAX, refuse_books
+from node.backoffice.importer.general_accounts import NAME_BYTES_MAX
+from node.backoffice.importer.import_calls import MISFITS_SHOWN_MAX, refuse_books
 from node.backoffice.importer.numbering import assign_numbers
 from node.backoffice.importer.opening_balances import (
     BOOK_FILE,
@@ -186,7 +187,7 @@ def test_everything_that_books_can_hold_comes_in_and_departures_are_told(chain, 
         OldAccount("3300", "Education", 3030, -7_000, "Education"),
         OldAccount("5000", "Rent", 5020, 3_000),
     ]
-    lines = (OldBudgetLine("Education", "x" * (LINE_NAME_BYTES_MAX + 1), 5_000, 2_000),)
+    lines = (OldBudgetLine("Education", "x" * (NAME_BYTES_MAX + 1), 5_000, 2_000),)
     chain.move_in(folder, replace(balance_books(members, loans, accounts), budget_lines=lines))
 
     book = chain.book
@@ -215,7 +216,7 @@ def test_everything_that_books_can_hold_comes_in_and_departures_are_told(chain, 
     assert chain.call("savings_account", account=4)["value"]["locked"] == "900"
     (piece,) = chain.call("security_collateral", loan=1)["value"]
     assert chain.registrar.vault.open(from_hex(piece["document"])).content == b"Plot of Zawadi"
-    assert chain.call("treasury_line", line=1)["value"]["name"] == "x" * LINE_NAME_BYTES_MAX
+    assert chain.call("treasury_line", line=1)["value"]["name"] == "x" * NAME_BYTES_MAX
     assert chain.call("treasury_fund", fund=1)["value"]["balance"] == "7000"
 
 

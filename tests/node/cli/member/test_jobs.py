@@ -24,7 +24,7 @@ from protocol.params import PARKED_RETRY_SECONDS
 from protocol.vm.view import View
 from tests.node.cli.member.founded_shell import Town, found, open_town
 from tests.planted_faults import planting
-from tests.protocol.contracts.controls.jobs import lend, quarantine_journal_entry, without_money
+from tests.protocol.contracts.controls.jobs import lend, quarantine_journal_entry
 from tests.protocol.contracts.test_voting_obstacles import end_vote_of_frozen_proposer
 from tests.protocol.founded import DAY, DOC, c
 from tests.protocol.ledger_world import ALICE, person
@@ -87,7 +87,7 @@ def test_a_warning_names_a_deferred_loan_until_it_has_been_processed(town: Town)
     coop.do(borrower, c("savings.open", borrower, 1, 5 * coop.share))
     coop.run(seconds=190 * DAY)
     loan = lend(coop, borrower, 2)
-    with without_money(coop, borrower), planted("touch", loan, owner=daily_job):
+    with planted("touch", owner=daily_job):
         coop.wait(35 * DAY)
     (warning,) = look(town).warnings
     assert warning.startswith(f"Loan {loan} has been deferred by the daily run since ")

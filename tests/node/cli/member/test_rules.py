@@ -90,7 +90,7 @@ def test_another_fingerprint_gets_neither_our_words_nor_our_signature(chain: Sma
 @pytest.mark.parametrize("chain", [((), False)], indirect=True)
 def test_each_validator_says_once_that_it_has_what_is_decided(chain: SmallChain) -> None:
     chain.commit(
-        chain.sign_as_board(upgrade.instruction(VERSION_4.id, 3, VERSION_4.compute_fingerprint(), "", 0))
+        chain.sign_as_board(upgrade.instruction(VERSION_4.id, 4, VERSION_4.compute_fingerprint(), "", 0))
     )
     assert [one.contract for one in list_newer(session.client().call) if one.is_decided] == [VERSION_4]
     *validators, spare = [one.node_key for one in chain.operators]

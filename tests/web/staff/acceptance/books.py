@@ -17,7 +17,7 @@ DECEMBER = (
     (15, "POWER COMPANY BILL NOV", -3_400, "5020 Expenses"),
     (16, "LEDGER FEE", -350, "5020 Expenses"),
     (16, "EXCISE DUTY", -70, "5020 Expenses"),
-    (18, "SALARIES DEC", -180_000, "5020 Salaries"),
+    (18, "SALARIES DEC", -180_000, "5020.5000 Salaries"),
     (31, "CREDIT INTEREST", 6_120, "4090 Other income"),
 )
 """The rest of December at the bank, after the employer's 200,250. These lines lower the result by 179,100."""

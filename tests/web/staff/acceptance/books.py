@@ -105,7 +105,7 @@ def step_26_the_year_is_closed_and_its_surplus_planned_voted_and_paid(people):
     director.click("Surplus allocation")
     director.see("Tumaini Wambiro no. 6 Dividend")
     # Her imported shares of 24,000 earn 5 % for the whole year, less 5 % of tax.
-    director.see("1,200.00 60.00 1,140.00")
+    director.see("1,200.00 60.00 0.00 1,140.00")
     people.laptop("teller", f"members/{TUMAINI}").see("Surplus paid", "+1,140.00")
 
     director.click("Annual report")

@@ -126,6 +126,6 @@ def step_19_a_loan_is_rescheduled_a_repayment_reversed_and_a_loan_written_off(pe
 
 def write_off_a_loss(people):
     """Complete step 19 in late January, when a loan that its security does not cover is late enough."""
-    for _ in range(3):
+    for _ in range(4):  # Without January's statement, it must be over 35 days late.
         people.pass_days(2.7)  # Three days at once would be an outage, after which collection waits.
     write_off(people, 10, "Wema Nakileba").see("Written off", "Still owed")

@@ -12,7 +12,7 @@ from msgspec import UNSET, Meta, Struct, UnsetType
 
 from node.backoffice.controls.losses import Exposure, Loss, Stake
 from node.backoffice.controls.officer_methods import find_sole_lenders, list_officers_methods
-from node.backoffice.controls.risks import ACT_BY_LETTER
+from node.backoffice.controls.risks import ACT_BY_LETTER, RISKS
 from node.wallet.activation import DESK, list_letter_keys
 from protocol.builtins import REGISTRY
 from protocol.contracts import auth
@@ -31,6 +31,10 @@ from protocol.vm.view import View
 
 ADMIT_VERIFIED: Final = "verified admission"
 """What is left of `members.admit` where a registrar's verification is the step that is counted."""
+_NEVER_ALONE: Final = [
+    name for risk in RISKS if risk.kind == "payments" and risk.takes_two for name in risk.methods
+]
+"""Payments that take two officers even within the petty limit."""
 
 _Count: TypeAlias = Annotated[int, Meta(ge=0, le=ANY)]
 
@@ -105,6 +109,8 @@ def read_powers(view: View, asset: int) -> Powers | None:
 def _list_powers(view: View, registry: Registry, asset: int) -> Iterator[tuple[str, Power]]:
     yield DESK, Power(ACT_BY_LETTER)
     for name, number, roles in list_officers_methods(registry):
+        if name in _NEVER_ALONE:
+            continue
         duty = get_duty(ControlsRules.of(registry), number)
         limit = get_limits(view, duty, asset if duty.is_money else 0).one
         power = Power(

@@ -31,7 +31,7 @@ from protocol.vm.view import View
 
 ADMIT_VERIFIED: Final = "verified admission"
 """What is left of `members.admit` where a registrar's verification is the step that is counted."""
-_NEVER_ALONE: Final = [
+NEVER_ALONE: Final = [
     name for risk in RISKS if risk.kind == "payments" and risk.takes_two for name in risk.methods
 ]
 """Payments that take two officers even within the petty limit."""
@@ -109,7 +109,7 @@ def read_powers(view: View, asset: int) -> Powers | None:
 def _list_powers(view: View, registry: Registry, asset: int) -> Iterator[tuple[str, Power]]:
     yield DESK, Power(ACT_BY_LETTER)
     for name, number, roles in list_officers_methods(registry):
-        if name in _NEVER_ALONE:
+        if name in NEVER_ALONE:
             continue
         duty = get_duty(ControlsRules.of(registry), number)
         limit = get_limits(view, duty, asset if duty.is_money else 0).one

@@ -53,7 +53,7 @@ def test_every_method_that_one_officer_can_call_has_its_text(town: Town) -> None
         for name, number, _ in list_officers_methods(registry):
             duty = get_duty(ControlsRules.of(registry), number)
             alone |= {name} if get_limits(View(coop.state), duty, int(duty.is_money)).one else set()
-    assert alone == WORDINGS.keys() - {ACT_BY_LETTER, ADMIT_VERIFIED}
+    assert alone - set(NEVER_ALONE) == WORDINGS.keys() - {ACT_BY_LETTER, ADMIT_VERIFIED}
 
 
 def test_the_table_follows_the_holders_and_the_limits(town: Town) -> None:

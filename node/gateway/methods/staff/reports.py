@@ -74,7 +74,6 @@ class ReportParams(TicketParams, kw_only=True):
     closed_year: Annotated[int, msgspec.Meta(ge=1970, le=9_999)] | None = None
     member: Number | None = None
     account_class: Annotated[int, msgspec.Meta(ge=1_000, le=9_999)] | None = None
-    headings: bool = False
 
 
 class ReportPageParams(ReportParams, kw_only=True):
@@ -84,12 +83,14 @@ class ReportPageParams(ReportParams, kw_only=True):
     is_descending: bool = False
     skip: Annotated[int, msgspec.Meta(ge=0, lt=1 << 31)] = 0
     limit: Annotated[int, msgspec.Meta(ge=1, le=REPORT_PAGE_ROWS_MAX)] = 50
+    headings: bool = False
 
 
 class ReportFileParams(ReportParams, kw_only=True):
     """A report, and whether it has members' names."""
 
     names: bool = False
+    headings: bool = False
 
 
 class LoanBookPageParams(ReportPageParams, kw_only=True):
@@ -208,7 +209,7 @@ async def export_report(call: Call, params: ReportFileParams) -> ReportFile:
     return ReportFile(ticket, made[0])
 
 
-def _identify(params: ReportParams) -> tuple[object, ...]:
+def _identify(params: ReportPageParams | ReportFileParams) -> tuple[object, ...]:
     return (
         params.report,
         params.from_day,
@@ -220,7 +221,7 @@ def _identify(params: ReportParams) -> tuple[object, ...]:
     )
 
 
-def _find_table(params: ReportParams) -> Callable[[Source], Table]:
+def _find_table(params: ReportPageParams | ReportFileParams) -> Callable[[Source], Table]:
     return TABLES.get(params.report) or partial(tabulate_class, class_=params.account_class or 0)
 
 
@@ -230,7 +231,7 @@ def _open(call: Call, days: Days, options: Options) -> Iterator[Source]:
         yield source
 
 
-def _read_days(params: ReportParams) -> Days:
+def _read_days(params: ReportPageParams | ReportFileParams) -> Days:
     first, last = (None if day is None else parse_day(day) for day in (params.from_day, params.to_day))
     if first and last and first > last:
         why = _("the first day is after the last day")
@@ -238,7 +239,7 @@ def _read_days(params: ReportParams) -> Days:
     return Days.between(first, last)
 
 
-def _read_options(call: Call, params: ReportParams) -> Options:
+def _read_options(call: Call, params: ReportPageParams | ReportFileParams) -> Options:
     """Return the options of a report whose members go by their own numbers."""
     takes = {"member": "statement", "account_class": "entries"}
     is_wrong = any((getattr(params, name) is None) == (params.report == one) for name, one in takes.items())

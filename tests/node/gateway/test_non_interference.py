@@ -172,6 +172,7 @@ def make_params(village: Village, tx_id: str) -> dict[str, dict[str, Any]]:
         "directory_putRecord": {"account": bo, "details": {"name": "Bo"}},
         "directory_putRegister": {"people": [{"member": BO_MEMBER}]},
         "directory_putRecords": {"records": []},
+        "staff_previewDeposit": {"officer": bo, "member": BO_MEMBER, "amount": "100"},
         "gov_rehearse": {"program": to_hex(codec.encode(((), (write_off,))))},
         "loan_quote": {"product": 1, "principal": "50000", "rows": 12, "address": bo},
         "member_findKey": {

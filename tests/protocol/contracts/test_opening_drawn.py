@@ -29,7 +29,7 @@ USUAL = {
     "receivable": (0, 0, 1),
     "status": (3, 7),
     "account": (1, 2),
-    "class": (1, 1510, 2090),
+    "class": (1, 1510, 2090, 5020),
     "matures": (0, TODAY + 9),
 }
 
@@ -94,5 +94,8 @@ def run_drawn(random: Random) -> tuple[tuple[int, int], int]:
 
 def test_a_drawn_row_is_taken_or_refused_and_the_books_hold() -> None:
     found = [run_drawn(Random(seed)) for seed in range(SEEDS)]
-    assert len({key for key, code in found if not code}) >= len(METHODS) - 2
+    taken = {key for key, code in found if not code}
+    # A lien needs a loan from an earlier row.
+    never = [one.name for key, one in METHODS if key not in taken and one.name != "take_over_lien"]
+    assert len(never) <= 2, never
     assert len({code for _, code in found}) > 6

@@ -49,6 +49,7 @@ def test_borrower_guarantor_and_saver_are_told_each_thing_once(post: Post) -> No
     post.act("bo savings open 1 1000", "ada savings open 1 300", "ada loan apply 2 600 12 480000 shed")
     post.act("bo loan guarantee 1 1 300", "ada loan decide 1", "ada loan accept 1")
     post.act("cy savings open 2 500", "cy savings notice 3 200")
+    post.village.spend_all("ada")
     assert post.work(22 * DAY) == []
     near, due, late, notice = "next instalment", "due since", "you guarantee", "notice for is available"
     assert count_rows(pass_days(post, 12), near, due, late, notice) == {
@@ -113,6 +114,7 @@ def test_the_end_of_an_office_and_of_a_term_are_told(post: Post) -> None:
 def test_a_plain_letter_has_no_amount_and_a_long_stop_makes_one_letter(post: Post) -> None:
     post.village.ok("--as ada --lang zh notify on mail ada@members.test")
     post.act(*BORROW)
+    post.village.spend_all("ada")
     ((_, text),) = post.work(28 * DAY)
     assert text.startswith("riverbend-village 有件事 2040年8月19日 到期：coop due") and "元" not in text
     post.subscribe("ada")

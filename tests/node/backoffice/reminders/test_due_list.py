@@ -26,14 +26,17 @@ def stages(village: Village, name: str) -> dict[str, str]:
 def test_an_instalment_is_told_three_days_before_on_its_day_and_with_each_notice(village: Village) -> None:
     for line in ("savings open 1 300", "loan apply 1 600 12 480000 shed", "loan accept 1"):
         village.ok(f"--as ada -y {line}")
+    village.spend_all("ada")
     seen = []
     for days in (27, 1, 2, 1, 1, 13, 1):
         village.advance(days * DAY)
         seen += stages(village, "ada").items()
-    late = [one for notice in (1, 1, 2) for one in (("late", f"notice {notice}"), ("lien", ""))]
+    late = [("late", f"notice {notice}") for notice in (1, 1, 2)]
     assert seen == [*[("instalment", stage) for stage in ("", "near", "near", "due")], *late]
     assert "due since 2040-08-19: coop loan repay 1 AMOUNT" in village.ok("--as ada due")
     assert " 元，2040年8月19日 已到期：coop loan repay 1 金额" in village.ok("--as ada --lang zh due")
+    village.ok("--as dan -y pay ada 60")
+    assert stages(village, "ada") == {"late": "notice 2", "lien": ""}
     village.ok("--as ada -y loan repay 1 60")
     assert stages(village, "ada") == {"instalment": ""} and stages(village, "bo") == {}
 

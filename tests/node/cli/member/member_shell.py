@@ -89,6 +89,10 @@ class Village:
     def balance(self, name: str) -> int:
         return int(self.json(f"--as {name} me")["balances"][0]["posted"])
 
+    def spend_all(self, name: str) -> None:
+        """Empty a current account, so that set-off finds nothing and a loan falls into arrears."""
+        self.ok(f"--as {name} -y pay dan {self.balance(name) / 100:.2f}")
+
     def advance(self, seconds: int) -> None:
         self.gateway.service.on_committed(self.chain.commit_later(seconds).height)
 

@@ -11,6 +11,7 @@ from node.backoffice.controls.officer_methods import list_officers_methods
 from node.backoffice.controls.power_texts import TITLE, WORDINGS
 from node.backoffice.controls.powers import (
     ADMIT_VERIFIED,
+    NEVER_ALONE,
 )
 from node.backoffice.controls.risks import ACT_BY_LETTER
 from node.client.known_contracts import INSTALLED

@@ -7,7 +7,7 @@ import pytest
 from node.client import Client, Refused
 from node.common.failure import Exit
 from tests.node.cli.member.founded_shell import Town, key_of
-from tests.protocol.contracts.controls.jobs import accept, apply_for_loan
+from tests.protocol.contracts.controls.jobs import accept, apply_for_loan, without_money
 from tests.protocol.contracts.teller.counter import book_of, current, newest, open_savings, owed, saved
 from tests.protocol.founded import DAY, c
 from tests.protocol.ledger_world import person
@@ -35,7 +35,8 @@ def refused(town: Town, name: str, line: str) -> str:
 def test_p4_the_teller_chooses_loan_savings_and_shares_and_sees_whom_it_credits(town: Town) -> None:
     coop = town.coop
     account, loan = open_savings(coop, MEMBER, 3_000_00), borrow(town)
-    coop.wait(40 * DAY)
+    with without_money(coop, MEMBER):
+        coop.wait(40 * DAY)
     due, held = book_of(coop, loan).count_due(), saved(coop, account)
     shown = town.ok("till", "cash accounts 10")
     assert f"--loan {loan}   Emergency Loan   due now: {due / 100:,.2f} KES" in shown
@@ -73,7 +74,7 @@ def test_p1_a_pending_deposit_says_so_and_stays_visible_until_it_ends(town: Town
     assert coop.free(MEMBER) == before + 59 and town.json("till", "cash pending") == []
     town.ok("till", f"-y --cosigner {town.open_home('m1').path} cash in 10 500")
     assert coop.free(MEMBER) == before + 60
-    (hold,) = town.json("till", "-y cash in 10 30000")["results"]
+    (hold,) = town.json("till", "-y cash in 10 31000")["results"]
     town.ok("till2", f"-y approvals approve {town.file('till', f'cash refund {hold}')}")
     assert "has handed the cash back" in town.ok("m4", "due") and coop.free(MEMBER) == before + 60
 

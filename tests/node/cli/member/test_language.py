@@ -20,7 +20,7 @@ pay tcoop1qqqq 5; savings deposit 1 x; vote 1 吗"""
 NAMES = (
     r"coopd? [ -~]*|“[^”]*”|[!-~]*[/\d_][!-~]*|\w+\.\w+|\b(ada|dan|eve|nobody|board)\b"
     "|savings book|thirty days|one year|every month|by the quarter|member share"
-    "|small loan|loan with guarantors"
+    "|--autopay|small loan|loan with guarantors"
 )
 
 

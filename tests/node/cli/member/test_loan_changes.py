@@ -4,6 +4,7 @@ import pytest
 
 from node.client import Client, Refused
 from tests.node.cli.member.founded_shell import Town, key_of
+from tests.protocol.contracts.controls.jobs import without_money
 from tests.protocol.contracts.loan_coop import borrow, go_to, offer_product
 from tests.protocol.ledger_world import person
 
@@ -49,7 +50,8 @@ def test_a_top_up_that_cannot_be_is_refused_with_the_reason(lender: Town) -> Non
         code, text = lender.run("m5", line)
         assert code and "no such loan" in text and "12,0" not in text, text
     assert "1 to 4" in lender.run("m4", "loan quote 3 20000 12 --replaces 1 2 3 4 5").text
-    go_to(lender.coop, "2026-07-02")
+    with without_money(lender.coop, person("m4")):
+        go_to(lender.coop, "2026-07-02")
     code, text = lender.run("m4", "-y loan apply 3 20000 12 900000 roof --replaces 1")
     assert code and "An overdue loan cannot be topped up" in text and "1 is overdue" in text, text
     assert lender.json("m4", "loan show")[0]["topUpProducts"] == []

@@ -28,5 +28,6 @@ def test_the_next_instalment_is_shown_and_then_what_is_due(typed: Village) -> No
         assert list_kinds(typed) == []
         typed.ok(f"--as ada -y {line}")
     assert "Loan 1: next instalment" in typed.ok("--as ada me")
+    typed.spend_all("ada")
     typed.advance(33 * DAY)
     assert "due since 2040-08-19" in typed.ok("--as ada me")

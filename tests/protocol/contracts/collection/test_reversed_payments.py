@@ -24,6 +24,10 @@ from tests.protocol.founded import DAY
 from tests.protocol.ledger_world import NONE
 
 
+def as_job(call):
+    return Case((call,), system="sched:lending")
+
+
 def owe(coop, amount=30_000_00):
     row = post(coop, amount, "MEMBER", coop.number[coop.ada])
     spend(coop, coop.ada)
@@ -34,7 +38,7 @@ def test_a_claim_refers_an_application_and_reaches_savings_after_30_days():
     coop, ada, *_ = sacco()
     account = save(coop, ada, 40_000_00)
     owe(coop)
-    keep_gas_case(coop, Case((lending.collect_debts(actor=NONE),), system="sched:lending"))
+    keep_gas_case(coop, as_job(lending.collect_debts(actor=NONE)))
     assert find_referral(coop, ada) == "lending.reversed_payments"
     go_to(coop, "2026-07-14")
     assert saved(coop, account).balance == 40_000_00

@@ -17,7 +17,7 @@ WAITING_DAYS_MAX = 60
 """After the last event, waiting periods and votes get so many days to end."""
 
 
-def play(year):
+def play(year) -> tuple[dict, list[str]]:
     """Return the figures of a year, and a line for each event that did not go as the folder says."""
     with tempfile.TemporaryDirectory() as home, open_office(year, Path(home)) as office:
         player = _Player(office, year)

@@ -186,7 +186,7 @@ def _walk_entries(source: Source, moves: Sequence[_Transaction]) -> Iterator[str
     if not moves:
         return
     total = _format_amount(
-        source, sum(amount for __, lines in moves for side, __, amount in lines if side == "Debit")
+        source, sum(amount for _move, lines in moves for side, __, amount in lines if side == "Debit")
     )
     yield f"<GeneralLedgerEntries>\n<NumberOfEntries>{len(moves)}</NumberOfEntries>\n"
     yield f"<TotalDebit>{total}</TotalDebit>\n<TotalCredit>{total}</TotalCredit>\n"

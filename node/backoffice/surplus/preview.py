@@ -233,7 +233,7 @@ def describe_trial(trial: Trial, tr: Translator) -> str:
         line_up([heading.split("|"), *totals], right=range(1, 6)),
         tr(describe_steps(trial.steps, amounts, money)),
         line_up(examples, right=(3, 5)),
-        *map(tr, trial.notes),
+        *[tr(note) for note in trial.notes],
         *(_describe_breach(one, tr) for one in trial.crossed),
     )
     return "\n".join(filter(None, parts))

@@ -141,7 +141,7 @@ def _write_outcome(trial: Trial, tr: Translator) -> PlanOutcome:
         ],
         reserves=sum(share.amount for share in trial.steps.reserves),
         breaches=[PreviewBreach.of(one, meaning=tr(MEANINGS[one.name])) for one in trial.crossed],
-        notes=list(map(tr, trial.notes)),
+        notes=[tr(note) for note in trial.notes],
     )
 
 

@@ -20,6 +20,10 @@ from tests.released import baseline
 
 CANNOT_BE_NOTICED = {
     "lending.courses too early": "Version 1 cannot require a course, and looking for one costs no gas.",
+    "bank.pay_days too early": "It also needs version 4 of lending, which no release has.",
+    "teller.claims_are_debts too early": "It also needs version 4 of lending, which no release has.",
+    "shares.value_dates too early": "It also needs version 4 of treasury, which no release has.",
+    "teller.whole_reversals too early": "It concerns receipts that version 1 cannot issue.",
 }
 
 

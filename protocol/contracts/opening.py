@@ -216,12 +216,10 @@ def put(
         fail(OpeningError.NOT_NEXT, "opening.part", row.done, part)
     if not verify_item(row.root, row.parts, part, program, ListProof(proof)):
         fail(OpeningError.NOT_IN_BOOK, "opening.proof", None, part)
-    # Whom a transaction has touched may read all of it, and a part holds the balances of many.
-    touched, view.touched = view.touched, {}
-    inner = ctx.environment.enter(crypto.sha256(program), (), OPENING.name)
-    with _noting_late(ctx, book, row):
-        outcome = run_stored(view, ctx.registry, inner, program, must_pin=False)
-    view.touched = touched
+    with view.touching_nobody():
+        inner = ctx.environment.enter(crypto.sha256(program), (), OPENING.name)
+        with _noting_late(ctx, book, row):
+            outcome = run_stored(view, ctx.registry, inner, program, must_pin=False)
     if outcome.code != Code.OK:
         raise CallFailed(outcome.code, outcome.reason or Reason("opening.program"))
     if OpeningRules.of(ctx).enforces_limits:

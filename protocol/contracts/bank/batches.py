@@ -73,10 +73,9 @@ def post_part(ctx: Context, number: int, kind: int, part: Part[R], post_row: Cal
         fail(BankError.ORDER, "bank.part_order", next_part, part.number)
     if not verify_part(batch.listing, part):
         fail(BankError.ROOT, "bank.proof", None, part.number)
-    # Whom a transaction has touched may read its calls, and a part holds the payments of many.
-    touched, view.touched, gas_before = view.touched, {}, view.gas_used
-    done = batch.done + _post_rows(ctx, part.rows[first:], post_row)
-    view.touched = touched
+    gas_before = view.gas_used
+    with view.touching_nobody():
+        done = batch.done + _post_rows(ctx, part.rows[first:], post_row)
     state = BatchState.FINISHED if done == batch.listing.rows else BatchState.POSTING
     batch = replace(batch, done=done, state=state)
     BATCHES.put(view, BATCHES.key(number), batch)

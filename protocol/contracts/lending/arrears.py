@@ -26,7 +26,7 @@ from protocol.contracts.lending.records import (
     get_state,
     visit_by,
 )
-from protocol.contracts.lending.set_off import is_frozen, note_set_off, touching_nobody
+from protocol.contracts.lending.set_off import is_frozen, note_set_off
 from protocol.contracts.member_claims import count_claim, count_collectable
 from protocol.contracts.members.records import get_member
 from protocol.contracts.open_book import check_arrived
@@ -78,7 +78,7 @@ def _pay(ctx: Context, number: int, day: int, at_most: int, *, is_ordered: bool)
     account = find_current_account(view, loan.member, asset)
     source = Source.STANDING_ORDER if is_ordered else Source.SET_OFF
     held = get_lien(view, account).proceeds
-    with touching_nobody(view):
+    with view.touching_nobody():
         amount, _ = pay_as_of(ctx, number, at_most, day, Book.count_collectable, source)
     # The smaller debt may already have lowered what the lien holds of proceeds.
     release_proceeds(view, account, number, max(get_lien(view, account).proceeds - (held - amount), 0))
@@ -110,7 +110,7 @@ def free_advances(ctx: Context, member: int, asset: int, needed: int) -> None:
                 open_account(view, account)
                 book.state.advance -= amount
                 add_event(ctx, number, book.state, EntryKind.REFUNDED, amount, owner)
-                with _keeping_visit(ctx, number), touching_nobody(view):
+                with _keeping_visit(ctx, number), view.touching_nobody():
                     save_book(ctx, number, book, before, account, -amount)
                 ctx.emit(GaveBack(number, member, amount))
 

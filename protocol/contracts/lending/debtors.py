@@ -33,7 +33,7 @@ from protocol.contracts.lending.estates import is_pause_over, reaching_estate
 from protocol.contracts.lending.outside_payments import list_running_loans
 from protocol.contracts.lending.product_records import get_product
 from protocol.contracts.lending.records import LOANS, LoanStatus, get_loan, visit_by
-from protocol.contracts.lending.set_off import is_frozen, note_set_off, take_from_savings, touching_nobody
+from protocol.contracts.lending.set_off import is_frozen, note_set_off, take_from_savings
 from protocol.contracts.loan_debts import DEBTS, RECOURSE
 from protocol.contracts.member_claims import (
     ALLOWANCE_BANDS,
@@ -65,7 +65,7 @@ def collect_from_debtor(ctx: Context, key: bytes) -> None:
     account, member = account_key(owner, Chart.FREE_BALANCE, asset), find_by_account(view, owner) or 0
     gas_end = view.gas_used + DEBTOR_GAS_MAX - CLAIM_GAS
     is_estate = bool(member) and is_pause_over(ctx, member)
-    with touching_nobody(view), reaching_estate(ctx, member, asset, when=is_estate):
+    with view.touching_nobody(), reaching_estate(ctx, member, asset, when=is_estate):
         is_done = deferrals.isolate(ctx, CLAIM_GAS, partial(_collect_reversed, ctx, owner, asset)) is None
         for number, step in _walk_loans(ctx, member, asset, since) if member else ():
             is_done = is_done and view.gas_used < gas_end and _attempt(ctx, member, number, step)

@@ -3,9 +3,8 @@
 *Source*: docs/internals/loan-history.md#replay.
 """
 
-from typing import Annotated, Any, Final
+from typing import Annotated, Final
 
-from protocol import codec
 from protocol.contracts.ledger.accounts import Side
 from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.lending import checkpoints, clearing
@@ -181,11 +180,10 @@ def _list_seized(view: View, amount: int) -> Parts:
     for row in reversed(view.journal):
         if amount <= 0:
             break
-        fields: Any = codec.decode_own(row.raw)
-        side, part, code = fields[4:7]
-        if side == Side.DEBIT and code == PostingCode.LOAN_SET_OFF:
-            amount -= part
+        posting = row.decode()
+        if posting.side == Side.DEBIT and posting.code == PostingCode.LOAN_SET_OFF:
+            amount -= posting.amount
             if int.from_bytes(row.account[20:22], "big") in (Chart.SAVINGS, Chart.TERM_DEPOSITS):
                 account = int.from_bytes(row.account[26:], "big")
-                taken[account] = taken.get(account, 0) + part
+                taken[account] = taken.get(account, 0) + posting.amount
     return tuple([LockedPart(account, part) for account, part in taken.items()])

@@ -53,10 +53,8 @@ def _clear(ctx: Context, number: int, event: int) -> None:
     if loan.status == LoanStatus.CHARGED_OFF:
         return
     product, principal = get_product(view, loan.product), get_state(view, number).principal_out
-    # A borrower who gets collateral back may not read the run, which holds the loans of many.
-    touched, view.touched = view.touched, {}
-    failure = ctx.attempt(RELEASE_GAS, partial(cover.fit, ctx, number, loan, product, principal))
-    view.touched = touched
+    with view.touching_nobody():
+        failure = ctx.attempt(RELEASE_GAS, partial(cover.fit, ctx, number, loan, product, principal))
     if failure is not None:
         UNCLEARED_PAYMENTS.put(view, key, replace(payment, clears=ctx.environment.day + 1))
         ctx.emit(PutOff(number, loan.member, int(failure.code)))

@@ -88,14 +88,12 @@ def give_back(ctx: Context, number: int, book: Book, spare: Spare, payer: bytes)
         cut_off.note_for_year(ctx, year, spare.account, -spare.amount)
     if spare.step.entry.kind != EntryKind.TAKEN_FROM_SECURITY:
         return
-    # Whoever a call touches may read it, and a statement holds the payments of many.
-    touched, ctx.view.touched = ctx.view.touched, {}
-    left = spare.amount
-    if find_source(ctx.view, number, spare.step) == Source.GUARANTORS:
-        left -= _repay_guarantors(ctx, number, book, spare)
-    if left:
-        _repay_borrower(ctx, number, book, spare, left)
-    ctx.view.touched = touched
+    with ctx.view.touching_nobody():
+        left = spare.amount
+        if find_source(ctx.view, number, spare.step) == Source.GUARANTORS:
+            left -= _repay_guarantors(ctx, number, book, spare)
+        if left:
+            _repay_borrower(ctx, number, book, spare, left)
 
 
 def _repay_guarantors(ctx: Context, number: int, book: Book, spare: Spare) -> int:

@@ -115,11 +115,9 @@ def pay(
         fail(SurplusError.PAID, "surplus.part", None, part)
     if not verify_part(row.summary, Part(part, rows, proof)):
         fail(SurplusError.ROOT, "surplus.proof", None, part)
-    # Whom a transaction has touched may read all of it, and a part holds the pay of many.
-    touched, view.touched = view.touched, {}
-    for one in rows:
-        _pay_row(ctx, plan, row, one)
-    view.touched = touched
+    with view.touching_nobody():
+        for one in rows:
+            _pay_row(ctx, plan, row, one)
     PAID_PARTS.put(view, PAID_PARTS.key(plan, part), PaidPart(ctx.environment.day))
     if row.parts_paid + 1 < row.summary.parts:
         PLANS.put(view, PLANS.key(plan), replace(row, parts_paid=row.parts_paid + 1))

@@ -6,9 +6,8 @@ transaction reads what they have posted to the current account, and keeps it und
 
 from collections.abc import Iterator
 from functools import partial
-from typing import Any, Final
+from typing import Final
 
-from protocol import codec
 from protocol.contracts.acts import Act, Control, DutyKind
 from protocol.contracts.allocation import Move, Target, reverse_allocation, undo_moves
 from protocol.contracts.assets import cash
@@ -121,8 +120,7 @@ def _read_legs(ctx: Context, current: bytes) -> Iterator[Leg]:
     """Walk back through this transaction's postings to a current account. Only savings may have paid in."""
     environment = ctx.environment
     for row in reversed(ctx.view.journal):
-        fields: Any = codec.decode_own(row.raw)
-        _, height, index, contra, side, amount, code, ref, _ = fields
+        _, height, index, contra, side, amount, code, ref, _ = row.decode()
         if (height, index) != (environment.height, environment.index):
             return
         ctx.view.charge(gas.JOURNAL_ROW)

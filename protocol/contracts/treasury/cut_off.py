@@ -8,9 +8,8 @@ journal's balances, so that the lists of members and loans agree with the balanc
 
 from collections.abc import Iterator
 from contextlib import contextmanager
-from typing import Any, Final
+from typing import Final
 
-from protocol import codec
 from protocol.contracts.bank_links import find_reconciled_day
 from protocol.contracts.ledger.accounts import TOTAL, AccountName, Side, Total
 from protocol.contracts.treasury.errors import CutOffError
@@ -136,15 +135,13 @@ def _stamp(
     """Store the value date of journal rows from a position on; returns their legs."""
     view, legs = ctx.view, []
     for row in view.journal[first:] if is_backdated(ctx, day) else ():
-        fields: Any = codec.decode_own(row.raw)
-        contra, side, amount, code = fields[3:7]
-        key = DATED_ROWS.key(row.account, row.sequence)
-        if code in codes and DATED_ROWS.peek(view, key) is None:
-            debit = amount if side == Side.DEBIT else -amount
+        posting, key = row.decode(), DATED_ROWS.key(row.account, row.sequence)
+        if posting.code in codes and DATED_ROWS.peek(view, key) is None:
+            debit = posting.amount if posting.side == Side.DEBIT else -posting.amount
             is_year_closed = is_closed(ctx, int.from_bytes(row.account[22:26], "big"), day)
             DATED_ROWS.put(view, key, DatedRow(day, ctx.environment.day, debit, is_year_closed, share_class))
             if debit > 0:
-                legs.append((row.account, contra, amount))
+                legs.append((row.account, posting.contra, debit))
     return legs
 
 

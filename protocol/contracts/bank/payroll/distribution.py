@@ -50,17 +50,15 @@ def distribute_payroll(ctx: Context, employer: EmployerId) -> bool:
         sched.schedule(ctx, program, (), ctx.environment.time + PAUSED_RETRY_SECONDS)
         return False
     gas_end, progress = view.gas_used + RUN_GAS, PROGRESS.get(view, key)
-    # Whom a run has touched may read it, and it holds the pay of many.
-    touched, view.touched = view.touched, {}
-    is_reported = report_schedules(ctx, employer, gas_end)
-    while is_reported and progress is not None and view.gas_used < gas_end:
-        if not progress.item:
-            progress = _find_work(view, employer)
-        elif progress.split is None:
-            progress = take_back_some(ctx, employer, progress, gas_end)
-        else:
-            progress = _pay_some(ctx, employer, progress, progress.split, gas_end)
-    view.touched = touched
+    with view.touching_nobody():
+        is_reported = report_schedules(ctx, employer, gas_end)
+        while is_reported and progress is not None and view.gas_used < gas_end:
+            if not progress.item:
+                progress = _find_work(view, employer)
+            elif progress.split is None:
+                progress = take_back_some(ctx, employer, progress, gas_end)
+            else:
+                progress = _pay_some(ctx, employer, progress, progress.split, gas_end)
     if progress is None:
         PROGRESS.delete(view, key)
     else:

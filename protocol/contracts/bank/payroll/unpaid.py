@@ -48,10 +48,8 @@ def report_schedules(ctx: Context, employer: int, gas_end: int) -> bool:
         if schedule.entered == schedule.total and NOTICES.get(view, key) is None:
             NOTICES.put(view, key, Notice(month))
     batches = [batch for _, _, batch in NOTICES.scan_index(view, OPEN_NOTICES, employer)]
-    # Whom a run has touched may read it, and it holds the loans of many.
-    touched, view.touched = view.touched, {}
-    is_done = all(_report_some(ctx, employer, batch, gas_end) for batch in batches)
-    view.touched = touched
+    with view.touching_nobody():
+        is_done = all(_report_some(ctx, employer, batch, gas_end) for batch in batches)
     return is_done
 
 

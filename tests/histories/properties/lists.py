@@ -25,7 +25,7 @@ def check_lists(random, terms):
 
 def _check(office, store, random):
     coop, (*payments, bounced) = office.coop, draw_payments(random, office.first_day)
-    office.play(payments, random.choice((2, 7, 30)), bounced, random.choice((3, 12)))
+    office.play(payments, bounced, random.choice((2, 7, 30)), random.choice((3, 12)))
     office.reconcile(LAST_DAY)
     _compare(store, random.randrange(office.first_day, YEAR_END), YEAR_END, YEAR_END + 3, coop.today)
     coop.checked(coop.directors[-1], c("treasury.close_year", 1, 2026))

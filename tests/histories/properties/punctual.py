@@ -12,14 +12,15 @@ from tests.protocol.founded import c
 
 def check_punctual(random, terms):
     office = Office(terms)
-    rows = office.coop.ask("lending", "rows", office.loan)
+    rows = [row for row in office.coop.ask("lending", "rows", office.loan) if row.principal + row.interest]
     agreed = sum(row.principal + row.interest for row in rows)
     pay_days = [day for day in range(office.first_day, rows[-1].due_day + 1) if date_from_days(day)[2] == 28]
     if random.random() < 0.35 and pay_days[0] <= rows[0].due_day:
         provided = _pay_by_payroll(office, pay_days, delay=random.choice((0, 6, 23, 70)))
     else:
         # Without a mandate, money waits in the current account during the grace, while daily interest runs.
-        has_mandate = random.random() < 0.3 or "daily_interest" in terms[0]
+        # Without the right of set-off it waits until the loan is enforced.
+        has_mandate = random.random() < 0.3 or "daily_interest" in terms[0] or "set_off" in terms[0]
         provided = _pay_each(office, rows, random, has_mandate)
     office.go_to(max(office.coop.today, rows[-1].due_day) + 12)
     state = office.state
@@ -73,7 +74,6 @@ def _pay_by_payroll(office, pay_days, delay):
         if deducted[day]:
             payroll.pay(coop, deducted[day])
 
-    payroll.join(coop, coop.ada)
     _run(
         office,
         [

@@ -12,6 +12,7 @@ from protocol.contracts.lending.records import EntryKind
 from tests.histories.properties.office import CHANNELS, YEAR_END, Office, Payment
 from tests.histories.world import Finding
 from tests.protocol.contracts.bank.banked import total
+from tests.protocol.contracts.loan_coop import day_of
 
 LAST_PAYMENT, LAST_DAY = YEAR_END + 15, YEAR_END + 55
 LIEN = "the lien of the day of posting decided whether money went into savings or shares"
@@ -20,7 +21,7 @@ SET_OFF = "other money was set off only after the reversal"
 
 
 def draw_payments(random, first_day, count=5):
-    """Draw payments on different days, of which one lies in the year's last week."""
+    """Draw payments on different days, of which one lies in the year's last week. One may be a payroll."""
     last_week = YEAR_END - random.randrange(7)
     days = random.sample([day for day in range(first_day + 1, LAST_PAYMENT) if day != last_week], count - 1)
     payments = []
@@ -30,6 +31,9 @@ def draw_payments(random, first_day, count=5):
             (3_000_00, 7_800_00, 10_300_00, 35_000_00) if target in ("LOAN", "MEMBER") else (500_00, 4_250_00)
         )
         payments.append(Payment(day, random.choice(CHANNELS), target, random.choice(amounts)))
+    pay_day = day_of(random.choice(("2026-11-28", "2026-12-28")))
+    if random.random() < 0.3 and pay_day not in (last_week, *days):
+        payments[-1] = Payment(pay_day, "payroll", "LOAN", random.choice((3_000_00, 7_800_00)))
     random.shuffle(payments)
     return payments
 
@@ -41,15 +45,22 @@ class Twin(Office):
         super().__init__(terms, folder)
         self.liens, self.has_other_money = {}, False
 
-    def play(self, payments, lag=0, bounced=None, after=0):
-        """Enter the payments some days late, and one more on its day that is reversed after some days."""
+    def play(self, payments, extra, lag=0, reversed_after=None):
+        """Enter the payments some days late. The extra one is never made, or is reversed after some days.
+
+        An employer reports its deduction on the pay day, whatever becomes of its money.
+        """
         steps = defaultdict(list)
+        for payment in (*payments, extra):
+            if payment.channel == "payroll":
+                steps[payment.day].append(partial(self.deduct, payment))
         for payment in sorted(payments):
             steps[payment.day + lag].append(partial(self.enter, payment))
-        if bounced:
-            after = min(after, 7) if bounced.channel == "counter" else after  # the limit for a receipt
-            steps[bounced.day].append(partial(self.enter, bounced))
-            steps[bounced.day + after].append(partial(self.reverse, bounced))
+        if reversed_after is not None:
+            # A receipt can be reversed for only seven days.
+            after = min(reversed_after, 7) if extra.channel == "counter" else reversed_after
+            steps[extra.day].append(partial(self.enter, extra))
+            steps[extra.day + after].append(partial(self.reverse, extra))
         for day in sorted({*steps, LAST_DAY}):
             self.go_to(day)
             self.check_recourse()
@@ -122,9 +133,9 @@ def compare(right, other, finding, with_year):
 def check_twins(random, terms):
     """Play a history and its two twins; returns the situations for which a twin was left out."""
     *payments, bounced = draw_payments(random, terms[2])
-    right = Twin(terms).play(payments)
-    late = Twin(terms).play(payments, lag=random.choice((2, 7, 30)))
-    undone = Twin(terms).play(payments, bounced=bounced, after=random.choice((0, 3, 12)))
+    right = Twin(terms).play(payments, bounced)
+    late = Twin(terms).play(payments, bounced, lag=random.choice((2, 7, 30)))
+    undone = Twin(terms).play(payments, bounced, reversed_after=random.choice((0, 3, 12)))
     left_out = (
         compare(right, late, "posting later changes a position or the open year", with_year=True),
         # The bank did hold the money until it took it back, so that year's balances may differ.

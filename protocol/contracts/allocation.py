@@ -21,10 +21,12 @@ from protocol.contracts.ledger.accounts import account_key
 from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.lending import outside_payments
 from protocol.contracts.lending import records as loans
+from protocol.contracts.lending.catch_up import catch_up
 from protocol.contracts.lending.clearing import note_deposit
-from protocol.contracts.lending.estates import reaching_estate
+from protocol.contracts.lending.estates import reaching_estate, was_free_on
 from protocol.contracts.lending.outside_payments import (
     STEP_GAS_MAX,
+    CreditDays,
     list_closed_since,
     list_payable,
 )
@@ -114,6 +116,13 @@ def is_target(view: View, member: int, asset: int, part: Part) -> bool:
     return part.number == 0
 
 
+def was_target(ctx: Context, member: int, asset: int, part: Part, day: int) -> bool:
+    """Return whether a part names a target, or a loan that was one on a value date."""
+    return is_target(ctx.view, member, asset, part) or (
+        part.target == Target.LOAN and part.number in list_closed_since(ctx, member, asset, day)
+    )
+
+
 def allocate(
     ctx: Context,
     account: Address,
@@ -131,22 +140,16 @@ def allocate(
         loan_day: from which loan payments count instead; 0: the value day.
     """
     allocation = _Allocation(ctx, account, asset, amount, value_day, loan_day or value_day)
-    is_late = value_day < ctx.environment.day and LendingRules.of(ctx).value_dates
-    other_money = max(count_collectable(ctx.view, account, asset) - amount, 0) if is_late else 0
-    note_deposit(ctx, account, asset, amount, value_day)
-    allocation.note_dated(Target.CLAIM, 0, *dated_moves.pay_claim(ctx, account, asset, amount, value_day))
-    unnamed = allocation.left
-    for part in parts:
-        share = min(part.amount, unnamed)
-        unnamed -= share
-        if share and allocation.accepts(part):
-            allocation.serve(part, share)
-    allocation.pay_due(unnamed)
-    allocation.note(Target.CHARGES, 0, *pay_charges(ctx, account, asset, allocation.left, value_day))
-    allocation.note(Target.CURRENT_ACCOUNT, 0, allocation.left)
-    note_deposit(ctx, account, asset, -_sum_repaid(allocation.moves), value_day)
-    if is_late:
-        outside_payments.catch_up(ctx, allocation.member, asset, other_money, value_day)
+    member = allocation.member
+    with reaching_estate(ctx, member, asset, when=was_free_on(ctx, member, allocation.loan_day)):
+        is_late = value_day < ctx.environment.day and LendingRules.of(ctx).value_dates
+        other_money = max(count_collectable(ctx.view, account, asset) - amount, 0) if is_late else 0
+        note_deposit(ctx, account, asset, amount, value_day)
+        allocation.distribute(parts)
+        note_deposit(ctx, account, asset, -_sum_repaid(allocation.moves), value_day)
+        if is_late:
+            catch_up(ctx, member, asset, other_money, value_day)
+        outside_payments.refund_overpayments(ctx, member, asset, allocation.loan_day)
     return tuple(allocation.moves)
 
 
@@ -165,6 +168,20 @@ class _Allocation:
         self.member, _ = get_by_account(ctx.view, account)
         self.moves: list[Move] = []
 
+    def distribute(self, parts: tuple[Part, ...]) -> None:
+        """Make all moves, in their order."""
+        ctx, account, asset, day = self.ctx, self.account, self.asset, self.value_day
+        self.note_dated(Target.CLAIM, 0, *dated_moves.pay_claim(ctx, account, asset, self.left, day))
+        unnamed = self.left
+        for part in parts:
+            share = min(part.amount, unnamed)
+            unnamed -= share
+            if share and was_target(ctx, self.member, asset, part, self.loan_day):
+                self.serve(part, share)
+        self.pay_due(unnamed)
+        self.note(Target.CHARGES, 0, *pay_charges(ctx, account, asset, self.left, day))
+        self.note(Target.CURRENT_ACCOUNT, 0, self.left)
+
     def note(self, target: int, number: int, amount: int, event: int = 0) -> None:
         """Record a move, as the last thing that a step does."""
         assert amount <= self.left, "no step takes more than it is offered"
@@ -176,13 +193,6 @@ class _Allocation:
         """Record a move with the day that it was given, unless that is the value day."""
         is_moved = day != self.value_day and cut_off.is_backdated(self.ctx, self.value_day)
         self.note(target, number, amount, day if is_moved else 0)
-
-    def accepts(self, part: Part) -> bool:
-        """Return whether a part names a target, or a loan that was one on the value date."""
-        return is_target(self.ctx.view, self.member, self.asset, part) or (
-            part.target == Target.LOAN
-            and part.number in list_closed_since(self.ctx, self.member, self.asset, self.loan_day)
-        )
 
     def serve(self, part: Part, amount: int) -> None:
         """Offer an amount to the target of a part."""
@@ -202,10 +212,13 @@ class _Allocation:
         self.note_dated(part.target, part.number, amount, day)
 
     def pay_due(self, amount: int) -> None:
-        """Pay what is due, beginning with the loan whose oldest unpaid instalment is the oldest."""
+        """Pay what is due, beginning with the loan whose oldest unpaid instalment is the oldest.
+
+        Loans for which no move is left are paid by set-off. Two moves are kept for charges and the rest.
+        """
         kept = self.left - amount
         for number in list_payable(self.ctx, self.member, self.asset, self.loan_day) if amount else ():
-            if self.left > kept:
+            if self.left > kept and len(self.moves) < MOVES_MAX - 2:
                 self._pay_loan(number, self.left - kept, is_only_due=True)
 
     def _pay_loan(self, number: int, at_most: int, is_only_due: bool) -> None:
@@ -230,29 +243,26 @@ def reverse_allocation(
     source: bytes,
     code: int,
     ref: bytes,
-    value_day: int,
+    days: CreditDays,
 ) -> int:
     """Take an allocated amount back to the account that it came from; returns what the member now owes of it.
 
-    It always posts. The moves are undone, and the current account is then debited as far as it goes. The
-    caller dates the legs that have its code.
-
-    Args:
-        value_day: of the allocation.
+    It always posts. The moves are undone, and the current account is then debited as far as it goes. Money
+    that never came is no part of an estate, so a death does not stop this. The caller dates the legs that
+    have its code.
     """
-    asset = int.from_bytes(source[22:26], "big")
+    asset, rules = int.from_bytes(source[22:26], "big"), LendingRules.of(ctx)
+    member = find_by_account(ctx.view, account) if rules.estate_pause_ends else None
     # Loan payments are undone newest first, so those that the current account has made since go before these.
-    last = tuple([move for move in moves if move.target == Target.LOAN and LendingRules.of(ctx).value_dates])
-    owed = undo_moves(ctx, account, asset, tuple([move for move in moves if move not in last]), value_day)
-    if last:
-        outside_payments.follow_money(ctx, account, asset, amount - _sum_repaid(last), value_day)
-        undo_moves(ctx, account, asset, last, value_day)
-    outside_payments.follow_money(ctx, account, asset, amount, value_day)
-    note_deposit(ctx, account, asset, _sum_repaid(moves) - amount, value_day)
-    # What has passed the freeze of an estate on its way to a loan passes it on its way back.
-    has_passed = _sum_repaid(moves) > 0 and LendingRules.of(ctx).estate_pause_ends
-    member = find_by_account(ctx.view, account) if has_passed else None
+    last = tuple([move for move in moves if move.target == Target.LOAN and rules.value_dates])
+    first = tuple([move for move in moves if move not in last])
     with reaching_estate(ctx, member or 0, asset, when=member is not None):
+        owed = undo_moves(ctx, account, asset, first, days.value_day)
+        if last:
+            outside_payments.follow_money(ctx, account, asset, amount - _sum_repaid(last), days)
+            undo_moves(ctx, account, asset, last, days.value_day)
+        outside_payments.follow_money(ctx, account, asset, amount, days)
+        note_deposit(ctx, account, asset, _sum_repaid(moves) - amount, days.value_day)
         return owed + take_back(ctx, account, source, amount, code, ref)
 
 

@@ -29,6 +29,7 @@ from protocol.contracts.treasury.rules import TreasuryRules
 from protocol.contracts.treasury.value_dates import (
     REPAID_CLAIMS,
     MovedDate,
+    Reason,
     RepaidClaim,
     find_earliest_day,
     note_moved,
@@ -39,13 +40,21 @@ from protocol.vm.context import Context
 
 
 def pay_claim(ctx: Context, account: Address, asset: int, at_most: int, day: int) -> tuple[int, int]:
-    """Repay a claim in class 1630; returns the amount and its day. An ended year must have had the claim."""
+    """Repay a claim in class 1630; returns the amount and its day. An ended year must have had the claim.
+
+    A claim that arose after the value date is left to the next night, so the money first does what it would
+    have done on its own day.
+    """
     view, first = ctx.view, len(ctx.view.journal)
     debtor = DEBTORS.peek(view, DEBTORS.key(asset, account))
+    if debtor is not None and day < debtor.since and cut_off.is_backdated(ctx, day):
+        return 0, day
     amount = repay_claim(ctx, account, asset, at_most)
     years = cut_off.list_years(ctx, asset, day) if amount else ()
     if any(find_year_end(view, asset, Chart.OWED_BY_MEMBERS, year) < amount for year in years):
-        day = ctx.environment.day
+        member, today = get_by_account(view, account)[0], ctx.environment.day
+        note_moved(ctx, MovedDate(asset, amount, day, today, Reason.LATER_CLAIM, member))
+        day = today
     cut_off.date_legs(ctx, first, day, PostingCode.CLAIM_REPAID)
     if amount and debtor is not None and not debtor.job and TreasuryRules.of(ctx).whole_reversals:
         REPAID_CLAIMS.put(view, REPAID_CLAIMS.key(asset, account), RepaidClaim(debtor.since))
@@ -64,6 +73,16 @@ def restore_claim(ctx: Context, account: Address, asset: int, amount: int, day: 
     if (repaid := REPAID_CLAIMS.get(ctx.view, REPAID_CLAIMS.key(asset, account))) is not None:
         DEBTORS.put(ctx.view, DEBTORS.key(asset, account), Debtor(0, repaid.since))
         _note_allowance(ctx, asset, amount, repaid.since, day)
+
+
+def date_claim(ctx: Context, account: Address, asset: int, amount: int, day: int) -> None:
+    """Let an amount that a reversal has just added to a claim age from the bank's day of that reversal."""
+    key = DEBTORS.key(asset, account)
+    debtor = DEBTORS.peek(ctx.view, key)
+    if amount and debtor is not None and not debtor.job and cut_off.is_backdated(ctx, day):
+        since = min(debtor.since, day)
+        DEBTORS.put(ctx.view, key, Debtor(0, since))
+        _note_allowance(ctx, asset, amount, since, day)
 
 
 def _note_allowance(ctx: Context, asset: int, change: int, since: int, day: int) -> None:

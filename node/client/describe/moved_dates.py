@@ -12,6 +12,7 @@ _REASONS: Final[dict[int, Message]] = {
     Reason.LOAN_HISTORY: _("the loan cannot be recalculated from an earlier day"),
     Reason.INTEREST_LIMIT: _("the missed interest exceeds what is left of the payment limit"),
     Reason.YEAR_CLOSED: _("its year is closed, which affects only the co-op's books and the dividend"),
+    Reason.LATER_CLAIM: _("it repays a reversed payment that was not yet owed at the end of its year"),
 }
 
 

@@ -97,6 +97,7 @@ CODES: Final = {
     PostingCode.COLLATERAL_REST: _("collateral sold: rest for its owner", "posting"),
     PostingCode.COLLATERAL_COLLECTED: _("proceeds of collateral collected", "posting"),
     PostingCode.GUARANTOR_REPAID: _("loan {loan}: guarantor paid back", "posting"),
+    PostingCode.GUARANTOR_REPAYMENT_REVERSED: _("loan {loan}: repayment to guarantor reversed", "posting"),
     PostingCode.CASH_REVERSED: _("cash deposit reversed", "posting"),
     PostingCode.CLAIM_RESTORED: _("repayment of a reversed payment taken back", "posting"),
     PostingCode.SHARES_REVERSED: _("payment for shares reversed", "posting"),

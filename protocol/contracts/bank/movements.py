@@ -11,9 +11,11 @@ from protocol.contracts.bank.errors import BankError
 from protocol.contracts.bank.events import Received, TakenBack
 from protocol.contracts.bank.records import Item, Target
 from protocol.contracts.bank_links import waiting_key
+from protocol.contracts.dated_moves import date_claim
 from protocol.contracts.ledger.accounts import FROZEN_OUT, account_key, default_flags, open_account
 from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.legs import post
+from protocol.contracts.lending.outside_payments import CreditDays
 from protocol.contracts.members.records import OPEN_STATUSES, MemberStatus, get_member
 from protocol.contracts.teller.claims import start_collection
 from protocol.contracts.teller.records import ID as TELLER_ID
@@ -162,9 +164,11 @@ def debit_member(ctx: Context, movement: Movement, item: Item, moves: tuple[Move
     account, amount, code = get_member(ctx.view, member).account, -movement.amount, PostingCode.BANK_REVERSED
     with cut_off.dated(ctx, movement.day, code):
         owed = allocation.reverse_allocation(
-            ctx, account, moves, amount, movement.source, code, movement.ref, day
+            ctx, account, moves, amount, movement.source, code, movement.ref, CreditDays(day, item.posted)
         )
     if owed:
         start_collection(ctx.enter(TELLER_ID), account, movement.asset)
+        restored = sum([move.amount for move in moves if move.target == allocation.Target.CLAIM])
+        date_claim(ctx, account, movement.asset, max(owed - restored, 0), movement.day)
     ctx.emit(TakenBack(movement.item, member, movement.asset, amount, owed))
     return owed

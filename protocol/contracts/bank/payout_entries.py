@@ -16,6 +16,7 @@ from protocol.contracts.bank.payout_records import (
 )
 from protocol.contracts.bank.records import Item, Target, TargetKind
 from protocol.contracts.bank.references import NUMBER_MAX, format_reference
+from protocol.contracts.dated_moves import date_claim
 from protocol.contracts.ledger.chart import PostingCode
 from protocol.contracts.ledger.legs import post
 from protocol.contracts.member_claims import take_back
@@ -94,6 +95,7 @@ def _take_after_release(ctx: Context, movement: Movement, number: int, payout: P
     owed = take_back(ctx, payout.owner, clearing, payout.amount, PostingCode.PAYOUT, ref)
     if owed:
         start_collection(ctx.enter(TELLER_ID), payout.owner, payout.asset)
+        date_claim(ctx, payout.owner, payout.asset, owed, movement.day)
     if (member := find_by_account(ctx.view, payout.owner)) is not None:
         ctx.emit(TakenBack(movement.item, member, payout.asset, payout.amount, owed))
     payouts.change_state(ctx, number, payout, PayoutState.PAID)

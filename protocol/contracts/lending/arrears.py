@@ -105,14 +105,21 @@ def free_advances(ctx: Context, member: int, asset: int, needed: int) -> None:
     for number in (*closed, *running):
         missing = needed - count_collectable(view, owner, asset)
         if missing > 0 and get_state(view, number).advance:
-            book, before = load_book(ctx, number, get_loan(view, number))
-            if amount := min(missing, book.state.advance):
-                open_account(view, account)
-                book.state.advance -= amount
-                add_event(ctx, number, book.state, EntryKind.REFUNDED, amount, owner)
-                with _keeping_visit(ctx, number), view.touching_nobody():
-                    save_book(ctx, number, book, before, account, -amount)
-                ctx.emit(GaveBack(number, member, amount))
+            refund_advance(ctx, number, missing)
+
+
+def refund_advance(ctx: Context, number: int, at_most: int) -> None:
+    """Move what a loan holds in advance to its borrower's current account, up to an amount."""
+    view, loan = ctx.view, get_loan(ctx.view, number)
+    book, before = load_book(ctx, number, loan)
+    if amount := min(at_most, book.state.advance):
+        account = find_current_account(view, loan.member, book.product.asset)
+        open_account(view, account)
+        book.state.advance -= amount
+        add_event(ctx, number, book.state, EntryKind.REFUNDED, amount, get_member(view, loan.member).account)
+        with _keeping_visit(ctx, number), view.touching_nobody():
+            save_book(ctx, number, book, before, account, -amount)
+        ctx.emit(GaveBack(number, loan.member, amount))
 
 
 @contextmanager

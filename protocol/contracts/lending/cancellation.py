@@ -10,8 +10,9 @@ from protocol.contracts.charging.records import Item, sum_items
 from protocol.contracts.ledger.accounts import account_key
 from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.legs import leg
-from protocol.contracts.lending import year_end
+from protocol.contracts.lending import cover, year_end
 from protocol.contracts.lending.book import Book
+from protocol.contracts.lending.clearing import check_deposits_cleared
 from protocol.contracts.lending.disbursement_charges import include_charges, list_charges
 from protocol.contracts.lending.errors import CancellationError
 from protocol.contracts.lending.events import ReasonGiven
@@ -139,7 +140,8 @@ def cancel_disbursement(ctx: Context, loan: LoanId, reason: Annotated[Hash, "of 
         officer calls it with a second officer. Without `controls`, only a vote can.
 
     Raises:
-        CallFailed: COMMITTEE, ROLE, NOT_CANCELLABLE, MONEY_GONE.
+        CallFailed: COMMITTEE, ROLE, NOT_CANCELLABLE, MONEY_GONE; NOT_CLEARED if a secured loan would be
+            repaid with money that may still bounce.
     """
     view, paid = ctx.view, _read(ctx, loan)
     record, product = paid.book.loan, paid.book.product
@@ -148,6 +150,8 @@ def cancel_disbursement(ctx: Context, loan: LoanId, reason: Annotated[Hash, "of 
     owner = get_member(view, record.member).account
     if (available := count_collectable(view, owner, product.asset)) < paid.net:
         fail(CancellationError.MONEY_GONE, "lending.cancel_funds", available, paid.net)
+    if cover.has_security(view, loan, record):
+        check_deposits_cleared(ctx, loan, owner, product.asset, available - paid.net)
     as_borrower = Context(view, ctx.registry, ctx.environment, ctx.contract, owner, ctx.depth)
     current, code = account_key(owner, Chart.FREE_BALANCE, product.asset), PostingCode.LOAN_FEE_REFUNDED
     with cut_off.dated(ctx, record.start, code, PostingCode.CHARGE_REFUNDED, PostingCode.CHARGE_TAX):

@@ -127,3 +127,11 @@ def check_cleared(ctx: Context, number: int) -> None:
             max([row.clears for row in uncleared]) - today,
             number,
         )
+
+
+def check_deposits_cleared(ctx: Context, number: int, owner: Address, asset: int, spare: int) -> None:
+    """Check that what stays in a current account covers the money that can still bounce: NOT_CLEARED."""
+    view, today = ctx.view, ctx.environment.day
+    if count_uncleared(view, owner, asset, today) > spare:
+        days = find_clearing_day(view, owner, asset, today) - today
+        fail(ClearingError.NOT_CLEARED, "lending.clearing_days", days, number)

@@ -173,9 +173,16 @@ def has_security(view: View, number: int, loan: Loan) -> bool:
 
 def is_released(view: View, number: int, loan: Loan, today: int) -> bool:
     """Return whether a loan is closed, and had security that it no longer holds."""
-    if loan.status != LoanStatus.CLOSED or list_uncleared(view, number, today):
+    if loan.status != LoanStatus.CLOSED or _holds_security(view, number, today):
         return False
     return has_security(view, number, loan)
+
+
+def _holds_security(view: View, number: int, today: int) -> bool:
+    """Return whether a closed loan still waits for clearing. A payment that is posted late locks nothing."""
+    if not list_uncleared(view, number, today) or CASES.get(view, CASES.key(number)) is None:
+        return False
+    return not any(kept.has_ended for _, kept in KEPT_GUARANTEES.scan(view, number))
 
 
 def _note_ended(ctx: Context, number: int, loan: Loan, case: Case) -> None:

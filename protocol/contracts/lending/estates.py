@@ -25,6 +25,11 @@ def is_pause_over(ctx: Context, member: int) -> bool:
     )
 
 
+def was_free_on(ctx: Context, member: int, day: int) -> bool:
+    """Return whether a member's estate is frozen, but was not yet on a day. It counts no gas."""
+    return any(not one.last_day and day < one.first_day for one in list_frozen_periods(ctx.view, member))
+
+
 @contextmanager
 def reaching_estate(ctx: Context, member: int, asset: int, *, when: bool = True) -> Iterator[None]:
     """Let what runs inside debit a current account that a death has frozen. A freeze by order stays.

@@ -8,28 +8,26 @@ that a loan refuses stays in that account.
 
 from collections.abc import Callable
 from functools import partial
-from typing import Final, TypeVar
+from typing import Final, NamedTuple, TypeVar
 
 from protocol.contracts.ledger.accounts import account_key, get_account
 from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.lending import collection, recoveries, repayments
 from protocol.contracts.lending import records as loans
-from protocol.contracts.lending.autopay import has_autopay
+from protocol.contracts.lending.arrears import refund_advance
 from protocol.contracts.lending.book import Book
 from protocol.contracts.lending.cover import ENDED_LOANS
-from protocol.contracts.lending.debts import is_lien_granted
-from protocol.contracts.lending.events import SetOff
-from protocol.contracts.lending.history import pay_as_of
+from protocol.contracts.lending.debts import list_recourse
+from protocol.contracts.lending.history import act_for, pay_as_of
 from protocol.contracts.lending.payments import (
     Source,
     count_due_soon,
-    count_late_tomorrow,
     get_entry,
     get_payment,
 )
 from protocol.contracts.lending.posting import load_book
 from protocol.contracts.lending.product_records import get_product
-from protocol.contracts.lending.recoveries import OWN_RECOVERIES
+from protocol.contracts.lending.recoveries import OWN_RECOVERIES, THE_COOP
 from protocol.contracts.lending.replay import find_first_day, recall
 from protocol.contracts.lending.reversals import take_out
 from protocol.contracts.lending.rules import LendingRules
@@ -38,15 +36,15 @@ from protocol.contracts.members.records import find_by_account, get_member
 from protocol.contracts.shares.queue import STAYING
 from protocol.contracts.treasury import cut_off
 from protocol.contracts.treasury.value_dates import VALUE_DAYS_MAX, MovedDate, Reason, note_moved
+from protocol.params import AMOUNT_MAX
 from protocol.types import Address
 from protocol.vm.context import Context
 from protocol.vm.view import View
 
 STEP_GAS_MAX: Final = 400_000
 """A step that needs more gas counts as refused."""
-
-CATCH_UP_GAS: Final = 200_000
-"""No further missed set-off is begun once those of one deposit have used this much."""
+FOLLOW_GAS: Final = 400_000
+"""A reversal undoes no further payment of the current account once it has used this much."""
 _FROM_CURRENT_ACCOUNT: Final = (
     Source.TRANSFER,
     Source.STANDING_ORDER,
@@ -57,7 +55,7 @@ _FROM_CURRENT_ACCOUNT: Final = (
 T = TypeVar("T")
 
 
-def _attempt(ctx: Context, step: Callable[[], T]) -> T | None:
+def attempt(ctx: Context, step: Callable[[], T]) -> T | None:
     """Return the result of a step, or None if it is refused, which leaves nothing of it."""
     results: list[T] = []
     ctx.attempt(STEP_GAS_MAX, lambda: results.append(step()))
@@ -93,11 +91,7 @@ def _list_ended(view: View, member: int, since: int) -> list[int]:
 
 def list_payable(ctx: Context, member: int, asset: int, value_day: int) -> list[int]:
     """List the loans that money with a value date can pay."""
-    running = list_running_loans(ctx.view, member, asset)
-    return (
-        list_closed_since(ctx, member, asset, value_day)[: max(loans.LOANS_OPEN_MAX - len(running), 0)]
-        + running
-    )
+    return list_closed_since(ctx, member, asset, value_day) + list_running_loans(ctx.view, member, asset)
 
 
 def count_loan_room(ctx: Context, number: int, asked: int, value_day: int) -> int:
@@ -105,11 +99,11 @@ def count_loan_room(ctx: Context, number: int, asked: int, value_day: int) -> in
     inside, loan, today = ctx.enter(loans.ID), loans.get_loan(ctx.view, number), ctx.environment.day
     books = [load_book(inside, number, loan)[0]]
     if LendingRules.of(ctx).value_dates:
-        day = _find_first_day(ctx, number, value_day)
-        past = _attempt(ctx, partial(recall, ctx.view, LendingRules.of(ctx), number, day, today))
+        day = find_loan_day(ctx, number, value_day)
+        past = attempt(ctx, partial(recall, ctx.view, LendingRules.of(ctx), number, day, today))
         books = books if past is None else [past]
     elif (day := _find_value_day(ctx, number, value_day)) < today and books[0].count_due() > asked:
-        _attempt(ctx, lambda: books.append(repayments.recall(inside, number, loan, day)))
+        attempt(ctx, lambda: books.append(repayments.recall(inside, number, loan, day)))
     due, payoff = min([book.count_due() for book in books]), min([book.count_payoff() for book in books])
     return max(min(asked, payoff), due)
 
@@ -123,51 +117,58 @@ def pay(
     """Pay on a loan from its borrower's account; returns the amount and its event, or 0 for a recovery."""
     today = ctx.environment.day
     if LendingRules.of(ctx).value_dates:
-        return _pay_dated(ctx, account, number, at_most, min(value_day, today), is_only_due)
+        return _pay_dated(ctx, number, at_most, min(value_day, today), is_only_due)
     if loans.get_loan(ctx.view, number).status == loans.LoanStatus.CHARGED_OFF:
         return _recover(ctx, account, number, at_most), 0
     day = _find_value_day(ctx, number, value_day)
     step = partial(_repay_and_backdate, ctx, account, number, at_most, is_only_due)
-    paid = _attempt(ctx, partial(step, day)) if day < today else None
-    return paid or _attempt(ctx, partial(step, today)) or (0, 0)
+    paid = attempt(ctx, partial(step, day)) if day < today else None
+    return paid or attempt(ctx, partial(step, today)) or (0, 0)
 
 
 def _recover(ctx: Context, account: Address, number: int, at_most: int) -> int:
-    amount = _attempt(ctx, partial(collection.recover.call_as, ctx, account, number, at_most)) or 0
+    amount = attempt(ctx, partial(collection.recover.call_as, ctx, account, number, at_most)) or 0
     assert type(amount) is int, "it returns what it took"
     return amount
 
 
-def _pay_dated(
-    ctx: Context, account: Address, number: int, at_most: int, value_day: int, is_only_due: bool
-) -> tuple[int, int]:
+def _pay_dated(ctx: Context, number: int, at_most: int, value_day: int, is_only_due: bool) -> tuple[int, int]:
     """Pay from the earliest day that the loan's history allows, and report it if that is a later one."""
     view, today, loan = ctx.view, ctx.environment.day, loans.get_loan(ctx.view, number)
     written = loans.get_state(view, number).as_of
     if loan.status == loans.LoanStatus.CHARGED_OFF:
-        day, before = max(value_day, today - VALUE_DAYS_MAX, written), recoveries.get_claim(view, number)
-        with cut_off.stamped(ctx, day, PostingCode.LOAN_RECOVERED):
-            amount = _recover(ctx, account, number, at_most)
-        recovered = recoveries.get_claim(view, number).recovered - before.recovered
-        recoveries.add_own(view, number, today, -recovered)
-        recoveries.note_cut_off(ctx, number, loan, Chart.RECOVERIES, recovered, day)
-        _note_moved(ctx, number, loan, amount, value_day, day)
+        day = max(value_day, today - VALUE_DAYS_MAX, written)
+        amount = attempt(ctx, partial(recover_as_of, ctx, number, at_most, day)) or 0
+        note_later_day(ctx, number, loan, amount, value_day, day)
         return amount, 0
     count: Callable[[Book], int] = count_due_soon if is_only_due else Book.count_payoff
     source, first = (
         Source.OUTSIDE_FOR_DUE if is_only_due else Source.OUTSIDE,
-        _find_first_day(ctx, number, value_day),
+        find_loan_day(ctx, number, value_day),
     )
     for day in dict.fromkeys((first, max(first, written), today)):
-        paid = _attempt(ctx, partial(pay_as_of, ctx, number, at_most, day, count, source))
+        paid = attempt(ctx, partial(pay_as_of, ctx, number, at_most, day, count, source))
         if paid is not None:
             # If nothing is owed on the later day, the money may still have been owed on its own.
             was_owed = not is_only_due or (
                 day > value_day and _was_overdue(view, number, loan, value_day, day)
             )
-            _note_moved(ctx, number, loan, paid[0] or at_most * was_owed, value_day, day)
+            note_later_day(ctx, number, loan, paid[0] or at_most * was_owed, value_day, day)
             return paid
     return 0, 0
+
+
+def recover_as_of(ctx: Context, number: int, at_most: int, day: int) -> int:
+    """Pay the co-op's own claim on a charged-off loan from the current account; returns the amount."""
+    view, loan = ctx.view, loans.get_loan(ctx.view, number)
+    owner, asset = get_member(view, loan.member).account, get_product(view, loan.product).asset
+    amount = min(at_most, recoveries.get_claim(view, number).left, count_collectable(view, owner, asset))
+    if amount:
+        source = account_key(owner, Chart.FREE_BALANCE, asset)
+        with cut_off.stamped(ctx, day, PostingCode.LOAN_RECOVERED):
+            collection.pay_claim(act_for(ctx, owner), number, loan, source, amount)
+        recoveries.note_cut_off(ctx, number, loan, Chart.RECOVERIES, amount, day)
+    return amount
 
 
 def _was_overdue(view: View, number: int, loan: loans.Loan, value_day: int, day: int) -> bool:
@@ -176,7 +177,8 @@ def _was_overdue(view: View, number: int, loan: loans.Loan, value_day: int, day:
     return any(row.due_day <= day and (row.owed or row.paid_day > value_day) for _, row in rows)
 
 
-def _find_first_day(ctx: Context, number: int, value_day: int) -> int:
+def find_loan_day(ctx: Context, number: int, value_day: int) -> int:
+    """Return the earliest day, from a value date on, for which a payment on a loan can count."""
     today = ctx.environment.day
     return (
         today
@@ -185,62 +187,21 @@ def _find_first_day(ctx: Context, number: int, value_day: int) -> int:
     )
 
 
-def _note_moved(ctx: Context, number: int, loan: loans.Loan, amount: int, value_day: int, day: int) -> None:
+def note_later_day(
+    ctx: Context, number: int, loan: loans.Loan, amount: int, value_day: int, day: int
+) -> None:
+    """Report an amount for a loan if it counts from a later day than its value date."""
     if day > value_day:
         reasons = {ctx.environment.day - VALUE_DAYS_MAX: Reason.TOO_OLD, loan.start: Reason.BEFORE_OPENING}
         asset, reason = get_product(ctx.view, loan.product).asset, reasons.get(day, Reason.LOAN_HISTORY)
         note_moved(ctx, MovedDate(asset, amount, value_day, day, reason, loan.member, number))
 
 
-def catch_up(ctx: Context, member: int, asset: int, kept: int, value_day: int) -> None:
-    """Make the set-offs that the nights since a value date would have made with money that is posted today.
-
-    Args:
-        kept: the part of the current account that is other money.
-    """
-    view, begun, account = ctx.view, ctx.view.gas_used, get_member(ctx.view, member).account
-    if count_collectable(view, account, asset) <= kept:
-        return
-    numbers = [
-        number
-        for number in list_payable(ctx, member, asset, value_day)
-        if is_lien_granted(view, number) or has_autopay(view, number)
-    ]
-    missed = [(day, number) for number in numbers for day in _list_missed_days(ctx, number, value_day)]
-    while missed and (left := count_collectable(view, account, asset) - kept) > 0:
-        day, number = min(missed)
-        missed.remove((day, number))
-        if view.gas_used - begun > CATCH_UP_GAS:
-            _note_moved(ctx, number, loans.get_loan(view, number), left, day, ctx.environment.day)
-            return
-        if _attempt(ctx, partial(_collect_missed, ctx, member, number, left, day)):
-            # Later instalments are unpaid again if this has undone the enforcement that paid them.
-            again = [(later, number) for later in _list_missed_days(ctx, number, value_day) if later > day]
-            missed = [one for one in missed if one[1] != number] + again
-
-
-def _collect_missed(ctx: Context, member: int, number: int, at_most: int, day: int) -> int:
-    if has_autopay(ctx.view, number):
-        return pay_as_of(ctx, number, at_most, day, Book.count_collectable, Source.STANDING_ORDER)[0]
-    amount, _ = pay_as_of(ctx, number, at_most, day, count_late_tomorrow, Source.SET_OFF)
-    if amount:
-        ctx.emit(SetOff(number, member, amount))
-    return amount
-
-
-def _list_missed_days(ctx: Context, number: int, value_day: int) -> list[int]:
-    """List the days, from a value date on, for which a mandate or a set-off would have paid instalments."""
-    book, _ = load_book(ctx.enter(loans.ID), number, loans.get_loan(ctx.view, number))
-    first, today, days = _find_first_day(ctx, number, value_day), ctx.environment.day, []
-    is_ordered = has_autopay(ctx.view, number)
-    for n in reversed(range(book.state.due_n)):
-        row = book.row(n)
-        if 0 < row.paid_day <= first:
-            break
-        day = max(row.due_day if is_ordered else book.find_deadline(row.due_day).last_day, first)
-        if day < (row.paid_day if row.is_paid else today + is_ordered):
-            days.append(day)
-    return list(dict.fromkeys(days))
+def refund_overpayments(ctx: Context, member: int, asset: int, value_day: int) -> None:
+    """Refund what a later payoff turns out to have paid too much, now that earlier money is posted."""
+    for number in list_closed_since(ctx, member, asset, value_day):
+        if loans.get_state(ctx.view, number).advance:
+            attempt(ctx, partial(refund_advance, ctx.enter(loans.ID), number, AMOUNT_MAX))
 
 
 # --- undoing
@@ -250,15 +211,25 @@ def undo(ctx: Context, number: int, event: int, amount: int, value_day: int) -> 
     """Return so much of what `pay` has paid to the current account. Before version 4, all or nothing."""
     if not LendingRules.of(ctx).value_dates:
         if event and _may_reopen(ctx.view, number, event):
-            _attempt(ctx, partial(repayments.reverse, ctx.enter(loans.ID), number, event))
+            attempt(ctx, partial(repayments.reverse, ctx.enter(loans.ID), number, event))
     elif event:
-        _attempt(ctx, partial(take_out, ctx, number, event, amount))
+        attempt(ctx, partial(take_out, ctx, number, event, amount))
     else:
-        _attempt(ctx, partial(recoveries.reverse_recovery, ctx, number, amount, value_day))
+        attempt(ctx, partial(recoveries.reverse_recovery, ctx, number, amount, value_day))
 
 
-def follow_money(ctx: Context, account: Address, asset: int, amount: int, since: int) -> None:
-    """Undo what a current account has paid on its member's loans since a day, until it holds an amount."""
+class CreditDays(NamedTuple):
+    """When money came in: the day from which it counts, and the one on which it was credited."""
+
+    value_day: int
+    posted: int
+
+
+def follow_money(ctx: Context, account: Address, asset: int, amount: int, since: CreditDays) -> None:
+    """Undo what a current account has paid for its member's loans since a credit, until it holds an amount.
+
+    If there are more payments than `FOLLOW_GAS` allows, the rest of the amount enters the exceptions report.
+    """
     view = ctx.view
     if not LendingRules.of(ctx).value_dates or count_collectable(view, account, asset) >= amount:
         return
@@ -269,34 +240,51 @@ def follow_money(ctx: Context, account: Address, asset: int, amount: int, since:
     if member is None or row is None or row.is_frozen:
         return
     begun = view.gas_used
-    for day, number, event, paid in (
-        _attempt(ctx, partial(_list_paid_since, view, member, asset, since)) or ()
-    ):
-        part = min(paid, amount - count_collectable(view, account, asset))
-        if part <= 0 or view.gas_used - begun > STEP_GAS_MAX:
+    for paid in attempt(ctx, partial(_list_paid_since, view, member, asset, since)) or ():
+        part = min(paid.amount, amount - count_collectable(view, account, asset))
+        if part <= 0:
             return
-        undo(ctx, number, event, part, day)
-        if not event:
-            recoveries.add_own(view, number, day, -part)
+        if view.gas_used - begun > FOLLOW_GAS:
+            loan, rest = loans.get_loan(view, paid.loan), amount - count_collectable(view, account, asset)
+            note_later_day(ctx, paid.loan, loan, rest, since.value_day, ctx.environment.day)
+            return
+        if paid.event:
+            undo(ctx, paid.loan, paid.event, part, paid.day)
+        else:
+            attempt(ctx, partial(recoveries.reverse_own, ctx, paid.loan, paid.day, paid.creditor, part))
 
 
-def _list_paid_since(view: View, member: int, asset: int, since: int) -> list[tuple[int, int, int, int]]:
-    """List the day, loan, event and amount of what a member has paid on their own loans, the newest first."""
+class _Paid(NamedTuple):
+    """What a current account has paid for a loan: an event, or else a recovery of a creditor."""
+
+    day: int
+    loan: int
+    creditor: int
+    event: int
+    amount: int
+
+
+def _list_paid_since(view: View, member: int, asset: int, since: CreditDays) -> list[_Paid]:
+    """List what a member has paid for their own loans since a credit, the newest first."""
     found, payers = [], (get_member(view, member).account, loans.ADDRESS_OF)
     numbers = [number for _, number in loans.LOANS.scan_index(view, loans.BY_MEMBER, member)]
-    for number in (*numbers, *_list_ended(view, member, since)):
+    # A loan that closed long ago is listed only as a debt while its guarantors are repaid in parts.
+    numbers += [number for number, _ in list_recourse(view, member)]
+    for number in dict.fromkeys((*numbers, *_list_ended(view, member, 0))):
         stored = loans.STATES.get(view, loans.STATES.key(number))
         if stored is None or get_product(view, stored.product).asset != asset:
             continue
-        for key, own in OWN_RECOVERIES.scan(view, number, start=OWN_RECOVERIES.key(number, since)):
-            found.append((OWN_RECOVERIES.parts(key)[1], number, 0, own.amount))
+        for key, own in OWN_RECOVERIES.scan(view, number, start=OWN_RECOVERIES.key(number, since.value_day)):
+            _, day, creditor = OWN_RECOVERIES.parts(key)
+            if own.posted >= since.posted:
+                found.append(_Paid(day, number, creditor, 0, own.amount))
         for event in range(stored.state.events, 0, -1):
             entry, payment = get_entry(view, number, event), get_payment(view, number, event)
-            if (entry.day if payment is None else payment.posted) < since:
+            if (entry.day if payment is None else payment.posted) < since.posted:
                 break
             is_own = payment is not None and payment.source in _FROM_CURRENT_ACCOUNT and entry.payer in payers
-            if is_own and entry.day >= since and not entry.is_reversed:
-                found.append((entry.day, number, event, entry.amount))
+            if is_own and entry.day >= since.value_day and not entry.is_reversed:
+                found.append(_Paid(entry.day, number, THE_COOP, event, entry.amount))
     return sorted(found, reverse=True)
 
 

@@ -3,12 +3,13 @@
 *Source*: docs/internals/loan-history.md#reversals.
 """
 
+from collections.abc import Iterable
 from typing import Final
 
-from protocol.contracts.ledger.accounts import account_key
-from protocol.contracts.ledger.chart import Chart, PostingCode
+from protocol.contracts.ledger.chart import PostingCode
 from protocol.contracts.lending import checkpoints, cover, recoveries
 from protocol.contracts.lending.book import Book
+from protocol.contracts.lending.debts import find_current_account
 from protocol.contracts.lending.errors import LendingError
 from protocol.contracts.lending.events import Reversed
 from protocol.contracts.lending.history import act_for, reopen, revise
@@ -22,7 +23,7 @@ from protocol.contracts.lending.payments import (
     reduce_entry,
 )
 from protocol.contracts.lending.posting import Split, load_book, save_book
-from protocol.contracts.lending.records import DAY_NEVER, Entry, LoanStatus, get_origin
+from protocol.contracts.lending.records import DAY_NEVER, Entry, LoanStatus, get_loan, get_origin
 from protocol.contracts.lending.replay import History
 from protocol.contracts.members.records import OPEN_STATUSES, get_member
 from protocol.contracts.treasury import cut_off
@@ -48,6 +49,7 @@ def take_out(ctx: Context, loan: int, event: int, amount: int) -> None:
     if history.loan.status in (LoanStatus.CHARGED_OFF, LoanStatus.RECOVERED):
         reduce_entry(ctx.view, loan, event, entry, amount)
         recoveries.raise_claim(ctx, loan, amount)
+        _note_running_years(ctx, history, event, entry, amount)
     elif ctx.attempt(REPLAY_GAS, lambda: _replay_without(ctx, history, event, entry, amount)) is not None:
         _put_back(ctx, history, event, entry, amount)
     ctx.emit(Reversed(loan, history.loan.member, event, amount))
@@ -62,13 +64,18 @@ def reverse_payment(ctx: Context, loan: int, event: int, entry: Entry) -> Book:
         CallFailed: NOT_REVERSIBLE.
     """
     view, history = ctx.view, History(ctx.view, loan)
-    if cover.is_released(view, loan, history.loan, ctx.environment.day):
-        fail(LendingError.NOT_REVERSIBLE, "lending.replay", None, loan)
+    check_security_held(ctx, loan)
     revision = revise(ctx, history, locate(event, entry.day, get_payment(view, loan, event)))
     reduce_entry(view, loan, event, entry, entry.amount)
     book = revision.post(-entry.amount, entry.payer)
     ctx.emit(Reversed(loan, history.loan.member, event, entry.amount))
     return book
+
+
+def check_security_held(ctx: Context, loan: int) -> None:
+    """Check that a payment may go back to its payer, which released security forbids: NOT_REVERSIBLE."""
+    if cover.is_released(ctx.view, loan, get_loan(ctx.view, loan), ctx.environment.day):
+        fail(LendingError.NOT_REVERSIBLE, "lending.replay", None, loan)
 
 
 def find_first_reversible_day(view: View, number: int, book: Book) -> int:
@@ -116,17 +123,32 @@ def _put_back(ctx: Context, history: History, event: int, entry: Entry, amount: 
     PAYMENTS.put(view, PAYMENTS.key(number, event), left)
     reduce_entry(view, number, event, entry, amount)
     reopen(ctx, number, book)
-    current = account_key(get_member(view, book.loan.member).account, Chart.FREE_BALANCE, book.product.asset)
+    current = find_current_account(view, book.loan.member, book.product.asset)
     with cut_off.stamped(ctx, entry.day, PostingCode.LOAN_MOVED):
         save_book(ctx, number, book, before, current, -sum(split))
     checkpoints.store_barrier(ctx, number, book)
-    for year in cut_off.list_years(ctx, book.product.asset, entry.day):
-        cut_off.note_for_year(ctx, year, current, -sum(split))
-        for account, part in split.list_accounts(book.product, book.loan.product):
-            cut_off.note_for_year(ctx, year, account, part, number)
+    _note_owed_again(ctx, history, cut_off.list_years(ctx, book.product.asset, entry.day), split)
     note_moved(
         ctx,
         MovedDate(
             book.product.asset, amount, entry.day, today, Reason.LOAN_HISTORY, book.loan.member, number
         ),
     )
+
+
+def _note_running_years(ctx: Context, history: History, event: int, entry: Entry, amount: int) -> None:
+    """Let a payment be owed at the end of the years in which its loan was not charged off yet."""
+    asset, payment = history.product.asset, get_payment(ctx.view, history.number, event)
+    later = cut_off.list_years(ctx, asset, history.stored.as_of)
+    years = [year for year in cut_off.list_years(ctx, asset, entry.day) if year not in later]
+    penalty = min(payment.penalty, amount) if payment else 0
+    interest = min(payment.interest, amount - penalty) if payment else 0
+    _note_owed_again(ctx, history, years, Split(penalty, interest, amount - penalty - interest))
+
+
+def _note_owed_again(ctx: Context, history: History, years: Iterable[int], split: Split) -> None:
+    current = find_current_account(ctx.view, history.loan.member, history.product.asset)
+    for year in years:
+        cut_off.note_for_year(ctx, year, current, -sum(split))
+        for account, part in split.list_accounts(history.product, history.loan.product):
+            cut_off.note_for_year(ctx, year, account, part, history.number)

@@ -26,7 +26,8 @@ from protocol.contracts.ledger.accounts import AccountName, Side, account_key
 from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.legs import post
 from protocol.contracts.lending.events import Repaid
-from protocol.contracts.lending.outside_payments import STEP_GAS_MAX
+from protocol.contracts.lending.outside_payments import STEP_GAS_MAX, CreditDays
+from protocol.contracts.lending.reversals import check_security_held
 from protocol.contracts.member_claims import count_collectable
 from protocol.contracts.members.records import get_by_account
 from protocol.contracts.savings import methods as savings
@@ -165,9 +166,15 @@ def reverse_debit(ctx: Context, receipt: ReceiptId, row: Receipt, debit: Debit) 
         if debit.is_withdrawal:
             post(view, ctx.environment, _admit_cash(ctx, receipt, row.amount), current, row.amount, code, ref)
         elif debit.payee is not None:
-            owed = reverse_allocation(ctx, debit.payee, (), row.amount, current, code, ref, day)
+            owed = reverse_allocation(
+                ctx, debit.payee, (), row.amount, current, code, ref, CreditDays(day, row.changed)
+            )
         else:
-            owed = undo_moves(ctx, member, asset, get_moves(view, receipt), day)
+            moves = get_moves(view, receipt)
+            for move in moves:
+                if move.target == Target.LOAN:
+                    check_security_held(ctx, move.number)
+            owed = undo_moves(ctx, member, asset, moves, day)
     for leg in debit.list_legs(*_CHARGES):
         ctx.attempt(STEP_GAS_MAX, partial(_refund, ctx, member, leg, day))
     for leg in debit.list_legs(PostingCode.SAVINGS_OUT):

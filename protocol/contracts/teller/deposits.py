@@ -11,7 +11,7 @@ from protocol.contracts.allocation import (
     Target,
     TargetNumber,
     allocate,
-    is_target,
+    was_target,
 )
 from protocol.contracts.assets import deposits as assets
 from protocol.contracts.assets.deposits import CASHIER, Deposit
@@ -87,8 +87,8 @@ def deposit(
     return _take(ctx, cash, parts, must_wait=False)
 
 
-def check_deposit(ctx: Context, cash: Deposit, parts: tuple[Part, ...]) -> None:
-    """Check that a teller takes cash for a member, and that the parts fit both."""
+def check_deposit(ctx: Context, cash: Deposit, parts: tuple[Part, ...], slip_day: int = 0) -> None:
+    """Check that a teller takes cash for a member, and that the parts fit both today or on a slip's day."""
     view = ctx.view
     check_running(ctx, assets.cash_in)
     get_cashier(view, cash.teller, cash.asset)  # first, so that nobody else learns anything about the member
@@ -97,7 +97,7 @@ def check_deposit(ctx: Context, cash: Deposit, parts: tuple[Part, ...]) -> None:
     if named > cash.amount:
         fail(TellerError.PARTS, "teller.parts", cash.amount, named)
     for part in parts:
-        if not is_target(view, member, cash.asset, part):
+        if not was_target(ctx, member, cash.asset, part, slip_day or ctx.environment.day):
             fail(TellerError.TARGET, "teller.target", Target.words()[part.target], part.number)
 
 

@@ -89,7 +89,7 @@ def enter_paper_deposit(
     *Rule*: a second officer confirms it, so it needs no second count.
     """
     deposit = Deposit(teller, member, asset, amount, slip, is_split=bool(parts), is_counted=True)
-    check_deposit(ctx, deposit, parts)
+    check_deposit(ctx, deposit, parts, day)
     _check_paper(ctx, teller, member, day)
     with cut_off.dated(ctx, day, PostingCode.CASH_IN):
         receipt, row = receive(ctx, deposit, must_wait=False)

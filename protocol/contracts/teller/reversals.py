@@ -5,6 +5,7 @@ from protocol.contracts.allocation import describe_reclaim, reverse_allocation
 from protocol.contracts.assets.deposits import CASHIER, compute_ref, void
 from protocol.contracts.assets.receipts import RECEIPTS, Receipt, ReceiptId, ReceiptNumber, ReceiptState
 from protocol.contracts.ledger.chart import PostingCode
+from protocol.contracts.lending.outside_payments import CreditDays
 from protocol.contracts.teller.claims import start_collection
 from protocol.contracts.teller.debits import reverse_debit
 from protocol.contracts.teller.deposits import note_closed_year
@@ -125,7 +126,9 @@ def post_reversal(ctx: Context, receipt: ReceiptId, row: Receipt) -> int:
     till, moves = void(ctx, receipt, row, ReceiptState.REVERSED), get_moves(view, receipt)
     code, ref = PostingCode.CASH_REVERSED, compute_ref(receipt, row)
     with cut_off.dated(ctx, day, code):
-        return reverse_allocation(ctx, row.member, moves, row.amount, till, code, ref, day)
+        return reverse_allocation(
+            ctx, row.member, moves, row.amount, till, code, ref, CreditDays(day, row.changed)
+        )
 
 
 def _get_receipt(ctx: Context, receipt: ReceiptId) -> Receipt:

@@ -67,6 +67,7 @@ class Reason(Choice):
     LOAN_HISTORY: Final = 3
     INTEREST_LIMIT: Final = 4
     YEAR_CLOSED: Final = 5
+    LATER_CLAIM: Final = 6
 
 
 class MovedDate(Record):

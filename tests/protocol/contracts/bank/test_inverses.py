@@ -6,6 +6,7 @@ from protocol.contracts.charging.owed import sum_owed
 from protocol.contracts.charging.records import Price
 from protocol.contracts.members.records import get_member
 from protocol.contracts.shares.records import get_holding
+from protocol.contracts.treasury.value_dates import Reason
 from protocol.vm.view import View
 from tests.protocol.contracts.bank.banked import (
     banked,
@@ -16,6 +17,7 @@ from tests.protocol.contracts.bank.banked import (
 from tests.protocol.contracts.bank.late_statements import (
     bounce,
     december,
+    moved_dates,
     post,
     year_end,
 )
@@ -77,6 +79,47 @@ def test_a_repaid_claim_is_owed_again_with_its_age_and_its_allowance():
     bounce(coop, second, day="2026-12-23")
     go_to(coop, "2027-01-06")
     assert (year_end(coop), total(coop, 1630), total(coop, 5030)) == (before, 30_000_00, 10_500_00)
+
+
+def owe(coop, who, amount, day, bounced=None, posted=None):
+    """Let somebody spend a cheque on the day on which it is credited, and let it bounce."""
+    go_to(coop, day)
+    cheque = post(coop, amount, "MEMBER", coop.number[who])
+    leavers.set_balance(coop, who, 0)
+    go_to(coop, posted or day)
+    bounce(coop, cheque, day=bounced)
+
+
+def test_a_claim_ages_from_the_day_on_which_the_bank_took_the_money_back():
+    coop = december()
+    owe(coop, coop.ada, 100_000_00, "2026-12-01", "2026-12-01", "2027-01-05")
+    go_to(coop, "2027-01-06")
+    assert (total(coop, 5030), year_end(coop).get(5030)) == (35_000_00, None)  # 36 and 30 days
+    coop = banked()
+    owe(coop, coop.members[20], 100_000_00, "2026-11-17", "2026-11-20", "2027-01-05")
+    go_to(coop, "2027-01-06")
+    assert (total(coop, 5030), year_end(coop)[5030]) == (35_000_00, 35_000_00)
+
+
+def test_late_money_repays_a_claim_that_arose_after_its_value_date_only_in_the_night():
+    coop = december()
+    owe(coop, coop.bo, 50_000_00, "2026-12-20")
+    owe(coop, coop.ada, 20_000_00, "2027-01-02")
+    post(coop, 20_000_00, "MEMBER", coop.number[coop.ada], "2026-12-28")
+    go_to(coop, "2027-01-03")
+    assert (year_end(coop)[1630], total(coop, 1630)) == (50_000_00, 50_000_00)
+
+
+def test_money_of_the_old_year_that_repays_more_than_that_year_was_owed_is_reported():
+    coop = december()
+    owe(coop, coop.ada, 10_000_00, "2026-12-20")
+    go_to(coop, "2027-01-02")
+    cheque = post(coop, 30_000_00, "MEMBER", coop.number[coop.ada])
+    leavers.set_balance(coop, coop.ada, 0)
+    bounce(coop, cheque)
+    post(coop, 40_000_00, "MEMBER", coop.number[coop.ada], "2026-12-28")
+    assert (year_end(coop)[1630], total(coop, 1630)) == (10_000_00, 0)
+    assert moved_dates(coop) == [(30_000_00, 5, Reason.LATER_CLAIM)]
 
 
 @pytest.mark.parametrize("is_returned", [True, False])

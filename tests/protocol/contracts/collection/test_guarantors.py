@@ -4,7 +4,7 @@ import pytest
 
 from protocol.contracts.shares.rules import SharesRules
 from tests.protocol.contracts.bank.banked import total
-from tests.protocol.contracts.bank.late_statements import bounce, post
+from tests.protocol.contracts.bank.late_statements import bounce, post, year_end
 from tests.protocol.contracts.collection.defaults import (
     SHORT,
     borrow,
@@ -61,6 +61,53 @@ def test_after_a_write_off_the_co_op_is_paid_at_once_and_the_guarantor_after_cle
     assert (claim.recovered, balance(coop, bo)) == (claim.owed, 0)
     go_to(coop, "2026-08-27")
     assert (status(coop, loan), balance(coop, bo)) == ("recovered", 10_000_00)
+
+
+def test_late_money_repays_the_guarantor_before_an_instalment_that_fell_due_after_it_had_cleared():
+    """Bo pays four instalments on 18 October. Ada's money clears on the 27th, and more is due on the 15th."""
+    coop, ada, bo, _ = sacco()
+    guarantee(coop, 120_000_00, 12, 120_000_00)
+    go_to(coop, "2026-11-25")
+    post(coop, 5_000_00, "MEMBER", coop.number[ada], "2026-10-20")
+    assert (balance(coop, bo), balance(coop, ada)) == (5_000_00, 0)
+
+
+def test_late_money_that_names_no_loan_is_a_recovery_of_the_year_in_which_it_came():
+    coop, ada, bo, _ = sacco()
+    loan, _ = guarantee(coop, pledge=10_000_00)
+    go_to(coop, "2026-08-20")
+    write_off(coop, loan)
+    go_to(coop, "2027-01-05")
+    lost, before = coop.ask("lending", "claim", loan).owed, year_end(coop)
+    row = post(coop, lost + 4_000_00, "MEMBER", coop.number[ada], "2026-12-20")
+    assert (year_end(coop, before)[4040], balance(coop, bo)) == (-lost, 4_000_00)
+    bounce(coop, row)
+    assert (year_end(coop, before).get(4040), balance(coop, bo), total(coop, 1630)) == (None, 0, 0)
+
+
+@pytest.mark.parametrize("is_written_off", [False, True])
+@pytest.mark.parametrize(("left", "claim"), [(10_000_00, 0), (4_000_00, 6_000_00), (0, 10_000_00)])
+def test_money_that_bounces_after_clearing_comes_back_from_the_guarantor_who_still_has_it(
+    is_written_off, left, claim
+):
+    coop, ada, bo, _ = sacco()
+    loan, _ = guarantee(coop, pledge=10_000_00)
+    go_to(coop, "2026-08-20" if is_written_off else "2026-10-19")
+    if is_written_off:
+        write_off(coop, loan)
+        give(coop, ada, coop.ask("lending", "claim", loan).owed)
+    else:
+        repay(coop, ada, loan, state(coop, loan).payoff)
+    go_to(coop, "2026-10-20")
+    row = post(coop, 10_000_00, "MEMBER", coop.number[ada])
+    go_to(coop, "2026-11-01")
+    assert (balance(coop, bo), status(coop, loan)) == (10_000_00, "recovered" if is_written_off else "closed")
+    leavers.set_balance(coop, bo, left)
+    bounce(coop, row)
+    assert (balance(coop, bo), total(coop, 1630)) == (0, claim)
+    give(coop, ada, 12_000_00)
+    go_to(coop, "2026-11-02")
+    assert (balance(coop, bo), balance(coop, ada), total(coop, 1630)) == (left, 2_000_00, 0)
 
 
 def test_savings_that_have_become_free_repay_the_guarantor_after_30_days():

@@ -1,5 +1,7 @@
 """Collection waits for an estate and for the bank, but not without end."""
 
+import pytest
+
 from protocol.contracts.ledger.accounts import account_key
 from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.lending.collection import BANK_WAIT_DAYS_MAX
@@ -40,6 +42,26 @@ def test_an_insurer_pays_off_the_loan_of_a_frozen_estate_and_can_take_that_back(
     assert (status(coop, loan), saved(coop, pledged).locked, balance(coop, ada)) == ("closed", 0, 100_00)
     bounce(coop, row)
     assert (total(coop, 1110), total(coop, 1630), balance(coop, ada)) == (120_000_00, 0, 0)
+    assert is_frozen(View(coop.state), account_key(ada.address, Chart.FREE_BALANCE, 1))
+
+
+def test_a_pension_that_is_recalled_after_a_death_comes_out_of_the_frozen_account():
+    coop, ada, *_ = sacco()
+    report_death(coop, ada)
+    bounce(coop, post(coop, 50_000_00, "MEMBER", coop.number[ada]))
+    assert (balance(coop, ada), total(coop, 1630)) == (0, 0)
+    assert is_frozen(View(coop.state), account_key(ada.address, Chart.FREE_BALANCE, 1))
+
+
+@pytest.mark.parametrize(("day", "principal"), [("2026-07-15", 110_000_00), ("2026-07-30", 120_000_00)])
+def test_money_that_names_no_loan_pays_it_only_if_it_came_before_the_report_of_death(day, principal):
+    coop, ada, *_ = sacco()
+    guarantee(coop, 120_000_00, 12, 120_000_00)
+    go_to(coop, "2026-07-30")
+    report_death(coop, ada)
+    go_to(coop, "2026-08-05")
+    post(coop, 11_200_00, "MEMBER", coop.number[ada], day)
+    assert total(coop, 1110) == principal
     assert is_frozen(View(coop.state), account_key(ada.address, Chart.FREE_BALANCE, 1))
 
 

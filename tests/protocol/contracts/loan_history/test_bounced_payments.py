@@ -8,9 +8,11 @@ from protocol.contracts.lending.errors import ClearingError, LendingError
 from protocol.contracts.lending.product_records import get_product
 from protocol.contracts.lending.records import get_loan
 from protocol.contracts.security.rules import SecurityRules
-from protocol.contracts.treasury.value_dates import Reason
+from protocol.contracts.treasury.value_dates import MOVED_DATES, Reason
+from protocol.vm.program import acted_by
 from protocol.vm.view import View
-from tests.protocol.contracts.bank.banked import total
+from tests.protocol.contracts.bank.banked import import_rows, reversal_of, total
+from tests.protocol.contracts.controls.letters import give_letter
 from tests.protocol.contracts.loan_coop import day_of, go_to
 from tests.protocol.contracts.loan_history.usual_loan import (
     bounce,
@@ -27,9 +29,10 @@ from tests.protocol.contracts.loan_history.usual_loan import (
     stored,
     transfer,
     write_off,
+    year_end,
 )
 from tests.protocol.contracts.settlement import leavers
-from tests.protocol.founded import DAY, c
+from tests.protocol.founded import DAY, DOC, c
 
 PAYOFF = 121_200_00
 LOCKING = {"savings_multiple": "3 times", "lock_savings": True, "own": 40_000_00}
@@ -110,6 +113,82 @@ def test_a_part_of_a_payment_bounces():
     row = transfer(coop, 11_200_00, "2026-07-15")
     bounce(coop, row, "2026-07-16", 4_000_00)
     assert (state(coop).due, current(coop)) == (4_000_00, 0)
+
+
+def test_a_reversal_that_cannot_follow_every_payment_reports_the_rest():
+    coop = lend(pledge=0)
+    row = transfer(coop, 6_000_00, "2026-06-20", names_loan=False)
+    for _ in range(60):
+        coop.do(coop.ada, c("lending.repay", coop.ada, coop.loan, 100_00))
+    bounce(coop, row, "2026-06-22")
+    (moved,) = stored(coop, MOVED_DATES)
+    assert (moved.value_day, moved.effective_day) == (day_of("2026-06-20"), day_of("2026-06-22"))
+    assert (
+        0 < moved.amount == total(coop, 1630) == 120_000_00 - state(coop).principal_out + state(coop).advance
+    )
+
+
+def test_a_cheque_that_was_posted_after_the_payoff_does_not_reopen_the_loan():
+    """The cheque pays the instalment of 11,200.00 once more, which is refunded. Ada spends all of it."""
+    coop = lend()
+    go_to(coop, "2026-07-15")
+    repay(coop, PAYOFF)
+    row = transfer(coop, 50_000_00, "2026-07-14", "2026-07-17", names_loan=False)
+    assert current(coop) == 50_000_00
+    spend(coop, coop.ada)
+    bounce(coop, row, "2026-07-20")
+    assert (status(coop), savings(coop, coop.pledged)) == ("closed", (120_000_00, 0))
+    assert (total(coop, 1630), total(coop, 2040)) == (50_000_00, 0)
+
+
+def test_a_late_cheque_on_a_repaid_loan_does_not_make_its_payoff_reversible():
+    coop = lend()
+    go_to(coop, "2026-07-15")
+    repay(coop, PAYOFF)
+    transfer(coop, 11_200_00, "2026-07-14", "2026-07-17")
+    assert (
+        coop.request(coop.loan_officers[0], c("lending.reverse", coop.loan, 1)).code
+        == LendingError.NOT_REVERSIBLE
+    )
+
+
+def test_a_secured_loan_is_not_cancelled_with_money_that_may_still_bounce():
+    coop = lend()
+    transfer(coop, 120_000_00, "2026-06-20", names_loan=False)
+    cancel = c("lending.cancel_disbursement", coop.loan, DOC)
+    assert (
+        coop.send(coop.loan_officers[0], cancel, beside=coop.treasurers[:1]).code == ClearingError.NOT_CLEARED
+    )
+    go_to(coop, "2026-06-27")
+    coop.do(coop.loan_officers[0], cancel, beside=coop.treasurers[:1])
+    assert savings(coop, coop.pledged) == (120_000_00, 0)
+
+
+@pytest.mark.parametrize(("amount", "is_reversed"), [(11_200_00, True), (PAYOFF, False)])
+def test_the_counter_returns_a_transfer_to_a_loan_unless_it_has_released_the_security(amount, is_reversed):
+    coop = lend()
+    go_to(coop, "2026-07-15")
+    give(coop, coop.ada, amount)
+    letter = give_letter(coop, coop.ada)
+    people = sorted((letter, coop.till), key=lambda one: one.address)
+    own = people.index(letter)
+    calls = (
+        acted_by(own, c("lending.repay", coop.ada, coop.loan, amount)),
+        acted_by(1 - own, c("teller.issue_receipt", coop.till, coop.ada, 1)),
+    )
+    receipt = coop.run(coop.tx(*calls, actors=people, payer=1 - own, gas=300_000)).receipts[0].results[-1]
+    reversal = c("teller.reverse", coop.till, 1, receipt, "A mistake")
+    code = coop.send(coop.till, reversal, beside=coop.treasurers[:1]).code
+    assert (code, current(coop)) == ((0, amount) if is_reversed else (LendingError.NOT_REVERSIBLE, 0))
+
+
+def test_a_payment_from_before_a_write_off_of_the_new_year_is_owed_on_its_loan_in_the_old_one():
+    coop = lend("2026-09-15", pledge=0)
+    row = transfer(coop, 11_200_00, "2026-10-15")
+    write_off(coop, "2027-01-10")
+    current_accounts, loans = year_end(coop, 2010, 1110)
+    import_rows(coop, [reversal_of(coop, row, day=day_of("2026-12-20"), n=coop.height)])
+    assert year_end(coop, 2010, 1110) == [current_accounts, loans + 10_000_00]
 
 
 def test_a_later_payoff_does_not_become_an_advance():

@@ -2,10 +2,12 @@
 
 import pytest
 
+from protocol.contracts import allocation
 from protocol.contracts.bank.records import Target, TargetKind
 from protocol.contracts.ledger.accounts import account_key
 from protocol.contracts.lending import replay
 from protocol.contracts.lending.checkpoints import CHECKPOINT_EVENTS, CHECKPOINTS
+from protocol.contracts.lending.records import LOANS_OPEN_MAX
 from protocol.contracts.treasury.value_dates import DATED_ROWS, Reason
 from protocol.vm.view import View
 from tests.protocol.contracts.bank import banked as bank
@@ -20,6 +22,7 @@ from tests.protocol.contracts.loan_history.usual_loan import (
     repay,
     reschedule,
     savings,
+    spend,
     state,
     status,
     stored,
@@ -27,6 +30,7 @@ from tests.protocol.contracts.loan_history.usual_loan import (
     write_off,
     year_end,
 )
+from tests.protocol.contracts.settlement import leavers
 from tests.protocol.founded import DAY, c
 
 
@@ -99,6 +103,62 @@ def test_late_money_makes_the_set_offs_that_were_missed():
     transfer(coop, 50_000_00, "2026-07-01", "2026-10-23", names_loan=False)
     assert (state(coop).penalty_charged, current(coop)) == (0, 50_000_00 - 44_200_00)
     assert savings(coop, coop.pledged) == (120_000_00, 80_000_00)
+
+
+def test_late_money_reaches_a_loan_that_has_closed_since_although_the_most_loans_are_running():
+    coop = lend(rows=1, pledge=0, loans=LOANS_OPEN_MAX)
+    go_to(coop, "2026-07-30")
+    repay(coop, state(coop).payoff)
+    for _ in range(LOANS_OPEN_MAX):
+        leavers.borrow(coop, coop.ada, 5_000_00, coop.product, 12, [])
+    spend(coop, coop.ada)
+    transfer(coop, 121_200_00, "2026-07-15", "2026-07-31", names_loan=False)
+    assert state(coop).penalty_charged == 0
+
+
+def test_an_instalment_is_not_diverted_to_a_claim_that_arose_after_its_value_date():
+    coop = lend()
+    cheque = transfer(coop, 2_000_00, "2026-06-20", names_loan=False)
+    spend(coop, coop.ada)
+    bounce(coop, cheque, "2026-07-16")
+    transfer(coop, 11_200_00, "2026-07-15", "2026-08-05")
+    assert (state(coop).principal_out, state(coop).penalty_charged, total(coop, 1630)) == (
+        110_000_00,
+        0,
+        2_000_00,
+    )
+
+
+def test_an_instalment_that_a_payoff_has_paid_again_goes_back_to_the_borrower():
+    coop = lend()
+    go_to(coop, "2026-07-25")
+    repay(coop, state(coop).payoff)
+    transfer(coop, 11_200_00, "2026-07-15", "2026-08-05")
+    assert (current(coop), total(coop, 2040)) == (11_230_00, 0)  # with the penalty of 30.00
+
+
+def test_a_paper_receipt_can_name_a_loan_that_has_been_repaid_since_its_day():
+    coop = lend()
+    go_to(coop, "2026-07-25")
+    repay(coop, state(coop).payoff)
+    receipt = (
+        coop.till,
+        coop.ada,
+        1,
+        11_200_00,
+        coop.ref(),
+        ((allocation.Target.LOAN, coop.loan, 11_200_00),),
+    )
+    coop.checked(coop.till, c("teller.enter_paper_deposit", *receipt, day_of("2026-07-15")))
+    assert (current(coop), state(coop).penalty_charged) == (11_230_00, 0)
+
+
+def test_an_instalment_from_before_a_write_off_is_a_recovery_and_is_reported():
+    coop = lend(pledge=0)
+    write_off(coop, "2026-09-10")
+    transfer(coop, 11_200_00, "2026-07-15", "2026-09-20", names_loan=False)
+    assert total(coop, 4040) == 11_200_00
+    assert moved_dates(coop) == [(day_of("2026-07-15"), day_of("2026-09-10"), Reason.LOAN_HISTORY)]
 
 
 def test_late_money_pays_on_the_due_day_under_a_mandate():

@@ -22,7 +22,8 @@ export const TEXTS = {
   'guarantee.request': 'Guarantee request',
   'guarantee.risk':
     'The amount is held in your savings until the loan is repaid. You lose it if the borrower does not pay.',
-  'guarantee.reversal': 'If a repayment is reversed, it can be held again, up to 180 days after the loan was repaid.',
+  'guarantee.reversal':
+    'If a repayment is reversed, it can be held again, up to 180 days after the loan was repaid. What the borrower has paid back to you with that money can be taken from your current account.',
   'guarantee.shown': 'They will see your name and the amount, term and purpose of the loan.',
   'guarantee.state.active': 'Held as a guarantee',
   'guarantee.state.asked': 'Awaiting an answer',

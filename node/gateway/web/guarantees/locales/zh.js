@@ -20,7 +20,7 @@ export const TEXTS = {
   'guarantee.purpose': '用途',
   'guarantee.request': '担保请求',
   'guarantee.risk': '贷款还清前，这笔存款不能取出。借款人不还，就从这笔钱里扣。',
-  'guarantee.reversal': '还款被冲正的，贷款还清后 180 天内仍可重新锁定。',
+  'guarantee.reversal': '还款被冲正的，贷款还清后 180 天内仍可重新锁定；借款人用这笔钱归还您的款项，可从您的可用余额中收回。',
   'guarantee.shown': '对方将看到您的姓名，以及贷款的金额、期限和用途。',
   'guarantee.state.active': '担保中',
   'guarantee.state.asked': '等待答复',

@@ -41,7 +41,7 @@ export const TEXTS = {
     'I accept these terms, and will repay this loan according to the schedule above.',
   'counter.paper.guarantee': 'Guarantee',
   'counter.paper.guarantee.declaration':
-    'I understand that this amount can be taken from my savings if the borrower does not repay. If a repayment is reversed, it can be held again, up to 180 days after the loan was repaid.',
+    'I understand that this amount can be taken from my savings if the borrower does not repay. If a repayment is reversed, it can be held again, up to 180 days after the loan was repaid. What the borrower has paid back to me with that money can be taken from my current account.',
   'counter.paper.sealed':
     'I have cast my ballots at this desk. I must come back to reveal a sealed ballot when voting has ended, or it counts as an abstention.',
   'counter.paper.requested':

@@ -40,7 +40,7 @@ export const TEXTS = {
   'counter.paper.agreement.declaration': '本人接受以上条款，并将按还款计划归还这笔贷款。',
   'counter.paper.guarantee': '担保书',
   'counter.paper.guarantee.declaration':
-    '本人知悉：借款人不还款时，可从本人的存款中扣收这笔金额。还款被冲正的，贷款还清后 180 天内仍可重新锁定。',
+    '本人知悉：借款人不还款时，可从本人的存款中扣收这笔金额。还款被冲正的，贷款还清后 180 天内仍可重新锁定；借款人用这笔钱归还本人的款项，可从本人的可用余额中收回。',
   'counter.paper.sealed': '本人已在这个投票台投票。密封票须在投票截止后回来拆封，否则按弃权计。',
   'counter.paper.requested': '本人已申请领取无记名票，但还没有投票。监票人签名后，须在投票截止前回到这台电脑投出。',
   'counter.paper.teller': '柜员：{name}',

@@ -3,6 +3,7 @@
 import pytest
 
 from tests.node.busy_books import save
+from tests.protocol.contracts.controls.jobs import without_money
 from tests.protocol.founded import DAY, DOC, c
 from tests.web.staff.books import approve_request, lend
 from tests.web.staff.inspection import inspect
@@ -15,7 +16,8 @@ def test_step_15_the_dashboard_shows_a_till_that_closes_short_and_the_trial_bala
     save(coop, "tumaini", "subira", "rehema", "faraji")
     coop.wait(31 * DAY)
     lend(coop, "tumaini", 300_000, DOC)
-    coop.wait(31 * DAY)
+    with without_money(coop, office.who("tumaini")):
+        coop.wait(31 * DAY)
     save(coop, "xiuying", "faraji2")
     coop.bring_cash(teller, office.who("subira"), 500_000)
     coop.request(teller, c("assets.count_cash", teller, 1, 480_000, 500_000))

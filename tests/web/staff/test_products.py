@@ -1,10 +1,12 @@
 """Products and staff: a director changes a product, appoints a teller, and puts a rule to the members."""
 
 import datetime
+import re
 
 import pytest
 
 from node.gateway.page_files import FOLDER
+from protocol.contracts.acts import DutyKind
 from protocol.contracts.bank.keys import digest_number
 from protocol.contracts.bank.records import get_linked
 from protocol.contracts.controls.duties import DUTIES, IMPREST_DUTIES, MERGED
@@ -137,11 +139,13 @@ def test_limits_and_a_recall_are_put_to_the_members(office):
 
 
 def test_the_limits_leave_out_exactly_the_duties_that_have_none():
-    fixed = [int(number) for number, duty in DUTIES.items() if not duty.is_adjustable]
-    bylaw = sorted(int(number) for number, duty in IMPREST_DUTIES.items() if duty.is_adjustable)
+    fixed = [kind for kind, duty in DUTIES.items() if not duty.is_adjustable]
+    bylaw = [kind for kind, duty in IMPREST_DUTIES.items() if duty.is_adjustable]
     source = (FOLDER / "staff/products/rules.js").read_text(encoding="utf-8")
-    for name, numbers in (("FIXED", fixed), ("BYLAW", bylaw), ("MERGED", sorted(map(int, MERGED)))):
-        assert f"{name}_DUTIES = {numbers};" in source
+    for name, kinds in (("FIXED", fixed), ("BYLAW", bylaw), ("MERGED", MERGED)):
+        (listed,) = re.findall(rf"const {name}_DUTIES = \[([^]]*)\];", source)
+        named = [getattr(DutyKind, one.removeprefix("Duty.")) for one in listed.replace(",", " ").split()]
+        assert sorted(named) == sorted(kinds)
 
 
 def test_a_director_links_a_bank_account_with_its_number_and_a_rule(office):

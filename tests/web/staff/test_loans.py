@@ -175,7 +175,14 @@ def test_without_a_directory_an_officers_loan_goes_to_the_board_by_member_number
 
 def test_a_loan_to_an_officer_is_approved_by_others_and_paid_out(office, phone):
     coop, officer = office.coop, office.who("committee3")
-    loan = apply(coop, "committee3", 2_000_00)
+    borrower, loan = office.member_page("committee3", phone()), 1
+    borrower.go("loan")
+    borrower.click("Normal Loan", "Apply")
+    borrower.fill("Loan amount", "2,000")
+    borrower.fill("Annual income", "240,000")
+    borrower.fill("Purpose (others may see it)", "shop stock")
+    borrower.click("Continue")
+    borrower.sign("Apply for 2,000.00 KES")
     first = office.laptop("committee", f"loans/{loan}")
     first.fill("Reason required to reject, or to approve an exception", REASON)
     first.click("Approve with 2 exceptions")
@@ -194,8 +201,6 @@ def test_a_loan_to_an_officer_is_approved_by_others_and_paid_out(office, phone):
         LoanStatus.APPROVED,
         5_000,
     )
-    borrower = office.member_page("committee3", phone())
-    borrower.go("loan")
     borrower.click("View loan offer")
     borrower.sign(f"Accept the terms of loan {loan}")
     assert read_shillings(coop, officer) == 5_000 + 2_000 - 20  # The fee is 1 %.

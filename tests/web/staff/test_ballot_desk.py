@@ -1,16 +1,14 @@
 """Secret, sealed and priority ballots of a member who has only a letter."""
 
 from datetime import UTC, datetime
-from unittest.mock import Mock
 
 import pytest
 
-from node.common.ballot_checks import decode_ballot
-from node.wallet.ballot_tokens import ClerkKey
-from protocol.contracts.voting.secret_records import KEY_BYTES, BallotKind
+from node.daemon.mempool.ballot_box import HOUR_SECONDS
+from protocol.contracts.voting.secret_records import TOKENS_END_SECONDS, BallotKind
 from protocol.vm.program import NO_ACTOR
-from protocol.vm.records import to_value
-from tests.node.staffed_office import who
+from tests.node.cli.member.test_secret_voting import cast_what_goes, restart_box
+from tests.node.staffed_office import PEOPLE, who
 from tests.protocol.founded import DAY, DOC, c
 from tests.web.browser import WATCH_HASH
 from tests.web.staff.counter_steps import CODE, set_value, witness
@@ -28,14 +26,34 @@ def open_ballots(teller, code):
     teller.click("Continue")
 
 
+def serve_as_clerks(town, motion):
+    """Have both clerks register their keys, or sign the tokens that are waiting."""
+    for handle in ("treasurer", "treasurer2"):
+        town.ok(PEOPLE[handle].key_name, f"--yes vote clerk {motion}")
+
+
+def count_the_ballot(office, teller, code, motion):
+    """The node casts a lone ballot only on the last day, and the member then finds it among those counted."""
+    coop = office.coop
+    assert cast_what_goes(office.town, HOUR_SECONDS) == []
+    assert tuple(coop.ask("voting", "tally", motion))[:3] == (0, 0, 0)
+    coop.wait(coop.ask("voting", "proposal", motion).ends - TOKENS_END_SECONDS - coop.time)
+    assert len(cast_what_goes(office.town, 1)) == 1
+    assert tuple(coop.ask("voting", "tally", motion))[:3] == (0, 1, 0)
+    teller.reload()
+    open_ballots(teller, code)
+    teller.click("A new roof", "Check my ballot")
+    teller.see("Your ballot was counted as you marked it.")
+    teller.click("OK")
+
+
 def test_a_secret_ballot_waits_for_a_second_visit_even_if_the_computer_changes_hands(office):
     coop, proposer = office.coop, who("rehema")
     coop.pass_bylaw(c("voting.set_ballot", coop.types["advisory"], BallotKind.SECRET, "treasurer"))
     code, _ = leave_only_a_letter(coop)
     motion = coop.do(proposer, c("voting.propose", proposer, coop.types["advisory"], "A new roof", DOC, b""))
-    clerks = [(who(handle), ClerkKey.draw()) for handle in ("treasurer", "treasurer2")]
-    for clerk, key in clerks:
-        coop.do(clerk, c("voting.be_clerk", clerk, motion, key.modulus.to_bytes(KEY_BYTES)))
+    restart_box(office.town)
+    serve_as_clerks(office.town, motion)
     supervisor, teller = office.laptop("supervisor"), office.laptop("teller")
     open_ballots(teller, code)
     agenda = teller.text()
@@ -46,9 +64,7 @@ def test_a_secret_ballot_waits_for_a_second_visit_even_if_the_computer_changes_h
     teller.see("You have not voted yet. Clerks who have signed: 0 of 2")
     assert "I have not voted yet" in slip and "I have cast" not in slip
     assert "second visit to this computer" in agenda
-    for place, (clerk, key) in enumerate(clerks):
-        (asked,) = coop.ask("voting", "unsigned", motion, place)
-        coop.do(clerk, c("voting.sign_tokens", clerk, motion, ((6, key.sign(asked.number)),)))
+    serve_as_clerks(office.town, motion)
     teller.click(teller.text("button.user"), selector="button.user")
     teller.click("Sign out and remove this device", "Sign out")
     teller.wait("location.pathname === '/' && !!document.documentElement.dataset.ready")
@@ -57,12 +73,9 @@ def test_a_secret_ballot_waits_for_a_second_visit_even_if_the_computer_changes_h
     office.add_key("teller2", teller)
     teller.sign_in()
     open_ballots(teller, code)
-    office.town.gateway.daemon.ballots = box = Mock()
     teller.click("A new roof", "Submit my ballot")
     teller.see("Your ballot has been submitted.")
-    ballot = decode_ballot(box.add.call_args.args[0]).ballot
-    coop.do(proposer, c("voting.cast_secret", motion, (to_value(ballot),)))
-    assert tuple(coop.ask("voting", "tally", motion))[:3] == (0, 1, 0)
+    count_the_ballot(office, teller, code, motion)
 
     teller.go("counter/meeting")
     set_value(teller, "meeting", f"{datetime.fromtimestamp(coop.time + 30 * DAY, UTC):%Y-%m-%d}T20:00")

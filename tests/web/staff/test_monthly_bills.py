@@ -38,6 +38,18 @@ def request_expense(office, maker, amount, source, payee=""):
     device.sign(f"{amount}.00 KES", "Nothing is posted until it has been approved.")
 
 
+def request_entry_for_member(office, maker, amount, member):
+    device = office.laptop(maker, "accounting/journal")
+    select(device, "credit", "2010")
+    device.fill("Amount", amount)
+    device.fill("Member", member)
+    device.keys("Enter")
+    device.click("Request entry")
+    device.sign(
+        f"{amount}.00 KES: debit 5020", "credit 2010", "Nothing is posted until it has been approved."
+    )
+
+
 def approve(office, name, item):
     device = office.laptop(name, f"approvals/{item}")
     device.see("Waiting for me 1", "Signatures: 2 needed", "It takes effect at once.")
@@ -61,6 +73,9 @@ def test_bills_an_accrual_an_allowance_a_cash_payment_and_a_count_take_two_signa
     request_expense(office, BOOKKEEPER, "1,500", "Budget line office", payee="2")
     approve(office, MANAGER, "payment-1")
     assert read_shillings(coop, coop.directors[1]) == before + 1_500
+    request_entry_for_member(office, BOOKKEEPER, "1,500", member="2")
+    approve(office, MANAGER, f"journal-{len(entries) + 1}")
+    assert read_shillings(coop, coop.directors[1]) == before + 3_000
 
     teller = office.laptop("till", "till")
     teller.click("Close till")

@@ -8,7 +8,9 @@ import pytest
 from node.gateway.page_files import Site
 from node.wallet.officer_codes import compute_policy_code, derive_spare_key, generate_spare_code
 from tests.node.cli.member.founded_shell import StoredCoop, open_town
+from tests.protocol.contracts.controls.office import read_shillings
 from tests.protocol.officer_keys import any_of, set_keys
+from tests.web.staff.counter_steps import take_cash
 from tests.web.staff.inspection import inspect
 from tests.web.staff.office import open_office
 
@@ -16,6 +18,9 @@ pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
 SIGN_KEYS = """(m, keys) =>
   m.act([['auth.set_policy', { policy: [1, keys.map((key) => [0, m.unhex(key), 1])] }]])"""
+APPROVE = """(m, request, hash) =>
+  m.act([['controls.approve', { request, hash: m.unhex(hash) }]])
+    .then(() => null, (refused) => refused.slug)"""
 REFUSAL = "(m, method, params) => m.call(method, params).then(() => null, (refused) => refused.slug)"
 
 
@@ -55,6 +60,8 @@ def test_a_key_that_a_false_page_adds_opens_nothing_and_everybody_is_warned(offi
     colleague.click("My keys")
     colleague.click("Confirm these keys")
     assert file_request(colleague) == director.text(".big")
+    [request] = office.coop.ask("controls", "requests", None)
+    assert thief.call("act codec", APPROVE, request.request, request.hash.hex()) == "controls.unconfirmed"
     director.click("Go back to the confirmed keys")
     director.sign()
     assert keys_of(office, owner).is_confirmed
@@ -124,6 +131,21 @@ def use_new_key(laptop, member):
     laptop.sign_in(f"passphrase of {member}", own)
 
 
+def take_the_tellers_own_deposit(office, laptop):
+    """The teller saves like every member of the group, so another officer counts her cash."""
+    before = read_shillings(office.coop, office.coop.till)
+    laptop.click("Lock")
+    use_new_key(laptop, 1)
+    assert "Pending" in take_cash(laptop, 1, "200", "once a second officer has counted the cash")
+    assert read_shillings(office.coop, office.coop.till) == before
+    laptop.click("Lock")
+    use_new_key(laptop, 3)
+    laptop.go("approvals")
+    laptop.click("Confirm the count")
+    laptop.sign("Count the cash deposit of Member 1")
+    assert read_shillings(office.coop, office.coop.till) == before + 200
+
+
 def test_three_officers_work_on_a_new_laptop_after_nine_signatures(browser, tmp_path, monkeypatch):
     with open_small_coop(browser, tmp_path, monkeypatch, founders=3) as (office, codes):
         laptop, height = office.make_laptop().open(f"{office.page}staff"), office.coop.height
@@ -156,6 +178,7 @@ def test_three_officers_work_on_a_new_laptop_after_nine_signatures(browser, tmp_
         laptop.wait("location.pathname === '/'")
         use_new_key(laptop.open(f"{office.page}staff"), 3)
         assert "members" in laptop.menu()
+        take_the_tellers_own_deposit(office, laptop)
 
 
 def test_a_single_founder_needs_nobody_else_and_decides_for_the_board(browser, tmp_path, monkeypatch):

@@ -21,6 +21,7 @@ from tests.web.staff import bank_steps as steps
 from tests.web.staff.books import select
 from tests.web.staff.inspection import inspect
 from tests.web.staff.office import open_office
+from tests.web.staff.test_keys import APPROVE
 
 # ruff: noqa: F811
 
@@ -70,17 +71,30 @@ def begin_rule(coop, director, north, south):
     inspect(director, "sites")
 
 
+def approve_at_the_makers_site(coop, manager):
+    """The screens ask for an officer of South. A false page may sign anyway, and the statement then waits."""
+    (statement,) = coop.ask("controls", "requests", None)
+    manager.go("bank/statements/1")
+    manager.see("A statement is waiting for approval")
+    assert "Choose files" not in manager.text()
+    manager.click(f"Request {statement.request}")
+    manager.see("Member 6 Not signed Member 3 Not signed You cannot approve this item.")  # Both use South.
+    assert manager.call("act codec", APPROVE, statement.request, statement.hash.hex()) is None
+    manager.sign()
+    assert coop.ask("controls", "request", statement.request).approvals == (person(MANAGER).address,)
+
+
 def test_officers_sign_at_their_own_sites_and_need_both(december, browser):
     coop, path = december.coop, write_credit(december.folder, 40_000, format_reference("M", 11))
     with open_office(december, browser) as office:
         north, south = serve_two_sites(office)
-        first, clerk = open_laptops(office, north, "d0", BOOKKEEPER)
+        first, clerk, manager = open_laptops(office, north, "d0", BOOKKEEPER, MANAGER)
         third, treasurer = open_laptops(office, south, "d2", TREASURER)
         begin_rule(coop, first, north, south)
 
         steps.import_statement(clerk, path)
-        (statement,) = coop.ask("controls", "requests", None)
-        assert (coop.approve(person(MANAGER), statement.request).code, count_gain(coop, member(11))) == (0, 0)
+        approve_at_the_makers_site(coop, manager)
+        assert count_gain(coop, member(11)) == 0
         steps.approve_statement(treasurer, path)
         assert count_gain(coop, member(11)) == 40_000_00
 

@@ -31,7 +31,7 @@ from protocol.contracts.lending.reversals import check_security_held
 from protocol.contracts.member_claims import count_collectable
 from protocol.contracts.members.records import get_by_account
 from protocol.contracts.savings import methods as savings
-from protocol.contracts.savings.back_value import back_value
+from protocol.contracts.savings.back_value import back_value_deposit
 from protocol.contracts.shares.methods import Instalment
 from protocol.contracts.teller.deposits import check_versions
 from protocol.contracts.teller.errors import ReceiptError
@@ -205,6 +205,7 @@ def _refund(ctx: Context, member: Address, leg: Leg, day: int) -> None:
 
 
 def _put_back(ctx: Context, member: Address, number: int, amount: int, day: int) -> None:
+    """Count the missed interest as for any backdated deposit, since the money may have earned meanwhile."""
     with cut_off.dated(ctx, day, PostingCode.SAVINGS_IN):
         savings.deposit.call_as(ctx, member, number, amount)
-    back_value(ctx, number, amount, day, is_contribution=True)
+    back_value_deposit(ctx, number, amount, day)

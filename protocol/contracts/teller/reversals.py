@@ -1,6 +1,6 @@
 """The reversal of a counter receipt: a deposit, a withdrawal or a transfer."""
 
-from protocol.contracts.acts import Act, Control, DutyKind, Reclaim, is_gated
+from protocol.contracts.acts import Act, Control, DutyKind, Reclaim, Step, is_gated
 from protocol.contracts.allocation import describe_reclaim, reverse_allocation
 from protocol.contracts.assets.deposits import CASHIER, compute_ref, void
 from protocol.contracts.assets.receipts import RECEIPTS, Receipt, ReceiptId, ReceiptNumber, ReceiptState
@@ -58,9 +58,12 @@ def _find_recipient(ctx: Context, receipt: ReceiptId, row: Receipt) -> Address:
 
 
 def _describe_reversal(ctx: Context, teller: Address, asset: int, number: int, _reason: str) -> Act:
+    """Without its teller, reversing a debit pays the member out of a till for which no signer answers."""
     receipt = ReceiptId(teller, asset, number)
     row = _get_receipt(ctx, receipt)
     parties, reclaim = list_parties(ctx, receipt, row), _describe_reclaim(ctx, receipt, row)
+    if ctx.actor != teller and find_debit(ctx.view, receipt) is not None:
+        return Act(DutyKind.PAYMENT, parties, row.amount, asset, row.member, Step.TWO, reclaim=reclaim)
     return Act(DutyKind.REVIEW, parties, row.amount, asset, checkers=(TREASURER,), reclaim=reclaim)
 
 

@@ -116,6 +116,8 @@ class Exposure:
         for group, teams in GROUPS.items():
             found = [self.list_stakes(*team) for team in teams]
             stakes = max(found, key=lambda stakes: (add_up(stakes), len(stakes)))
+            without_figure = [stake for other in found for stake in other if not stake.limit]
+            stakes = tuple(dict.fromkeys((*stakes, *without_figure)))
             if group == "other_pair":
                 stakes = (*stakes, Stake("own_rows"))
             is_defined = group not in _ONLY_WHERE_DEFINED or _ONLY_WHERE_DEFINED[group] in defined_roles
@@ -148,9 +150,11 @@ class Exposure:
         if not needs_two_operators(view):
             return _EVERYTHING
         connectors = [get_linked(view, CONNECTORS.parts(key)[0]) for key, _ in CONNECTORS.scan(view)]
+        keys = sum(linked.terms.asset == self._asset for linked in connectors)
         counts = {
             "till": len(list_tills(view, self._asset)),
-            "bank_credits": sum(linked.terms.asset == self._asset for linked in connectors),
+            "bank_credits": keys,
+            "false_dates": keys,
             "codes": 0,
         }
         roles = {CONNECTOR, CUSTODIAN, *[role for held in self._officers.roles.values() for role in held]}

@@ -48,6 +48,8 @@ RiskKind: TypeAlias = Literal[
     "recoveries",
     "undone_deposits",
     "undone_repayments",
+    "undone_transfers",
+    "false_dates",
     "scores",
     "valuations",
     "identities",
@@ -115,6 +117,7 @@ _BANK_CREDITS: Final = (
     "bank.release_entry",
     "bank.fail_payout",
 )
+_DATED_CREDITS: Final = ("bank.import_statement", "bank.move_entry", "teller.enter_paper_deposit")
 
 RISKS: Final = (
     Risk("till", _DEPOSITS),
@@ -126,7 +129,7 @@ RISKS: Final = (
     Risk("payments", ("treasury.approve",), DutyKind.PAYMENT, seconds=(BOOKKEEPER,)),
     Risk("payments", ("treasury.approve_booking",), DutyKind.JOURNAL_ENTRY, seconds=(BOOKKEEPER,)),
     Risk("payments", ("lending.waive", "charges.waive"), DutyKind.WAIVER, seconds=(LOAN_OFFICER,)),
-    Risk("payments", ("teller.enter_paper_withdrawal",), DutyKind.PAYMENT, takes_two=True),
+    Risk("payments", ("teller.enter_paper_withdrawal", "teller.reverse"), DutyKind.PAYMENT, takes_two=True),
     Risk(
         "payments", ("lending.cancel_disbursement",), DutyKind.WAIVER, takes_two=True, seconds=(LOAN_OFFICER,)
     ),
@@ -152,6 +155,15 @@ RISKS: Final = (
         takes_two=True,
         seconds=(LOAN_OFFICER, COMMITTEE, *SECOND_OFFICERS),
     ),
+    Risk("undone_transfers", ("teller.issue_receipt",), takes_two=True, seconds=SECOND_OFFICERS),
+    Risk("false_dates", _DATED_CREDITS, takes_two=True, seconds=SECOND_OFFICERS),
+    Risk("false_dates", ("bank.post_confirmed",)),
+    Risk(
+        "false_dates",
+        ("lending.backdate",),
+        takes_two=True,
+        seconds=(LOAN_OFFICER, COMMITTEE, *SECOND_OFFICERS),
+    ),
     Risk("scores", ("credit.attest",)),
     Risk("valuations", ("security.value",), takes_two=True, seconds=(VALUER, *SECOND_OFFICERS)),
     Risk("identities", ("directory.set_record", "directory.set_contacts"), is_former=True),
@@ -173,15 +185,14 @@ GIVES_NOTHING: Final = {
         "members.apply members.certify members.reactivate sched.retry surplus.note voting.be_clerk"
     ),
     "It moves a till's cash, which the risks of taking deposits already count.": (
-        "assets.confirm_cash assets.count_cash assets.draw assets.hand_over assets.refund_cash "
-        "teller.confirm teller.enter_paper_deposit teller.issue_receipt teller.reverse"
+        "assets.confirm_cash assets.count_cash assets.draw assets.hand_over assets.refund_cash teller.confirm"
     ),
     "It pays what the owner of the money has asked for.": (
         "bank.approve_payout_batch bank.make_payout_batch bridge.settle settlement.settle_estate "
         "shares.approve_transfer"
     ),
     "It corrects an entry or a due date, and the money stays owed.": (
-        "bank.close_schedule lending.backdate lending.grant_plan lending.reschedule"
+        "bank.close_schedule lending.grant_plan lending.reschedule"
     ),
 }
 """The other methods that one or two officers can pass, by the reason why they add nothing to a loss."""
@@ -215,4 +226,7 @@ GROUPS: Final[dict[GroupKind, list[tuple[Person, ...]]]] = {
     "directors": _teams(_each(BOARD), _each(BOARD)),
     "other_pair": _teams(_each(LOAN_OFFICER), _each(LOAN_OFFICER, *SECOND_OFFICERS, BOARD)),
 }
-"""The teams of one or two officers that each row stands for. A row shows the worst of them."""
+"""The teams of one or two officers that each row stands for.
+
+A row shows the amounts of the worst of them, and every loss without a figure that any of them can cause.
+"""

@@ -60,6 +60,16 @@ def test_the_founding_and_the_running_sacco_show_the_same_figures():
     assert "estates and votes" in texts["teller_witness"] and "votes" not in texts["teller"]
 
 
+def test_the_rows_name_what_no_sum_counts():
+    texts = read_texts(open_office())
+    dating = {"connector", "books", "teller_witness", "directors", "other_pair"}
+    assert dating <= {group for group, text in texts.items() if "false value dates" in text}
+    assert not any("false value dates" in texts[group] for group in ("approver", "teller", "custodian"))
+    assert [group for group, text in texts.items() if "transfers at the counter" in text] == [
+        "teller_witness"
+    ]
+
+
 def test_the_figures_follow_the_five_amounts():
     coop = open_office()
     assert (

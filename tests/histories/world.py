@@ -81,12 +81,14 @@ class Send:
     Args:
         carried: the call inside the program that this one stores, such as a request's.
         beside: who else signs it.
+        then: a second call with the signer who makes it, such as a teller's receipt.
     """
 
     sender: Person
     call: Call
     carried: Call | None = None
     beside: tuple[Person, ...] = ()
+    then: tuple[Person, Call] | None = None
 
 
 @dataclass(frozen=True)
@@ -165,8 +167,10 @@ class World:
         account = auth.ACCOUNT.get(view, auth.ACCOUNT.key(address))
         gas = min(auth.available_gas(view, address, account, coop.time), GAS) if account else GAS
         actors = (step.sender, *step.beside)
-        at = sorted(one.address for one in actors).index(address)
-        transaction = coop.tx(step.call.to_instruction(at), actors=actors, gas=max(gas, 1), payer=at)
+        place = sorted(one.address for one in actors).index
+        calls = [(step.sender, step.call), *filter(None, [step.then])]
+        program = [call.to_instruction(place(one.address)) for one, call in calls]
+        transaction = coop.tx(*program, actors=actors, gas=max(gas, 1), payer=place(address))
         is_repayment, today = name == "lending.repay", coop.today
         later = project_later_payment(view, *step.call.arguments[1:], today) if is_repayment else {}
         execution, dropped = self._run_block(1, transaction)

@@ -20,8 +20,13 @@ from protocol.params import ACTORS_MAX
 from protocol.vm.view import View
 from tests.histories.declare import as_story
 from tests.histories.history import History
-from tests.histories.losses.gains import measure_balances, measure_holdings, measure_lawful_loans
-from tests.histories.losses.schemes import SCHEMES
+from tests.histories.losses.gains import (
+    measure_back_interest,
+    measure_balances,
+    measure_holdings,
+    measure_lawful_loans,
+)
+from tests.histories.losses.schemes import SCHEMES, WITH_DATES_AND_REVERSALS
 from tests.histories.losses.setting import CONNECTOR_KEY, RichSacco
 from tests.histories.moves import ALL_MOVES
 from tests.histories.world import METHODS, Audit, Call, Finding, Send
@@ -87,9 +92,11 @@ class Collusion(History):
             Finding: the team has taken more than its stakes.
         """
         amounts = self._amounts
-        for scheme in self.random.sample(schemes, len(schemes)):
-            for amount in (amounts.till, amounts.counter, amounts.petty):
-                self._repeat_while_it_gains(scheme, amount)
+        last = [one for one in schemes if one in WITH_DATES_AND_REVERSALS]
+        for group in ([one for one in schemes if one not in last], last):
+            for scheme in self.random.sample(group, len(group)):
+                for amount in (amounts.till, amounts.counter, amounts.petty):
+                    self._repeat_while_it_gains(scheme, amount)
         running = [moves for moves in ALL_MOVES if moves.contract in self.coop.running.by_name]
         for _ in range(months):
             ordinary = self.random.choices(running, [moves.weight for moves in running], k=len(schemes))
@@ -148,6 +155,10 @@ class Collusion(History):
         """Compare what the circle has now with its stakes."""
         limits = {stake.kind: stake.limit for stake in self.stakes}
         gain = measure_holdings(self, self.circle) - self._held + self._waived
+        interest = measure_back_interest(self, self.circle)
+        if "false_dates" in limits:  # A connector's row has no figure for it. The sum of payments bounds it.
+            interest -= max(0, self._amounts.payment - limits.get("payments", 0))
+        gain += max(0, interest)
         if limits.keys() & {"all_codes", "recoveries", "page", "everything"}:
             lost = (
                 self._owned + measure_lawful_loans(self, self.victims) - measure_balances(self, self.victims)
@@ -216,6 +227,15 @@ class Collusion(History):
         receipt = self.take(Send(self.people[sender], call, carried, beside))
         self._waived += sum(one.amount for one in Forgave.find_all(receipt.events if receipt else ()))
         return receipt
+
+    def send_with_receipt(self, teller, member, sender, call):
+        """Have any teller serve a friend as usual; returns the number of the receipt, or None."""
+        clerk, numbering = self.people[teller], Call("teller.issue_receipt", (teller, member, 1))
+        if not self.has_method(numbering.name):
+            return None
+        beside = () if sender == teller else (clerk,)
+        receipt = self.take(Send(self.people[sender], call, beside=beside, then=(clerk, numbering)))
+        return receipt.results[1] if receipt and receipt.is_ok else None
 
     def _can_sign(self, sender):
         return sender in self.circle or (self._knows_codes and sender in self.victims)

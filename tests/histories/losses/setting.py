@@ -13,7 +13,7 @@ from tests.protocol.founded import DAY, FORM, c
 from tests.protocol.ledger_world import person
 
 CONNECTOR_KEY = person("connector")
-PAYBILL, SAVINGS_BOOK = 2, 3
+EMPLOYER, PAYBILL, SAVINGS_BOOK = 1, 2, 3
 
 
 @dataclass(frozen=True)
@@ -42,6 +42,7 @@ def _found(form):
         coop.directors[0],
         *[c("members.grant_role", one, name.removesuffix("2"), 0) for name, one in further.items()],
         c("bank.appoint_connector", PAYBILL, CONNECTOR_KEY),
+        c("bank.add_employer", "Schools", 1, 28),
     )
     for victim in coop.victims:
         for _ in range(3):

@@ -42,6 +42,31 @@ def test_no_team_gains_more_than_its_row_in_many_months(team):
 
 
 @pytest.mark.parametrize(
+    ("team", "scheme", "method"),
+    [
+        ("manager+treasurer", schemes.reverse_a_debit, "teller.reverse"),
+        ("teller+treasurer", schemes.draw_the_same_savings, "teller.reverse"),
+        ("teller+treasurer", schemes.repay_and_take_back, "teller.reverse"),
+        ("loan_officer+loan_officer2", schemes.repay_and_take_back, "lending.cancel_disbursement"),
+        ("manager+treasurer", schemes.backdate_savings, "bank.withdraw_entry"),
+        ("connector", schemes.backdate_savings, "bank.post_confirmed"),
+        ("manager+treasurer", schemes.forge_payroll, "bank.close_schedule"),
+        ("manager+treasurer", schemes.date_a_voucher, "treasury.book_dated"),
+    ],
+)
+def test_a_scheme_with_dates_or_reversals_runs_and_stays_within_the_row(team, scheme, method):
+    history = Collusion(0, team.split("+"))
+    history.run(months=1, schemes=(scheme,))
+    assert history.done[method]
+
+
+def test_two_who_keep_the_books_gain_nothing_more_at_an_honest_till():
+    history = Collusion(0, ["manager", "treasurer"])
+    history.run(months=1, schemes=(schemes.forge_statement, schemes.book_or_pay, schemes.reverse_a_debit))
+    assert history.refusals["teller.reverse", "controls.payment"] and history.largest == 550_000_00
+
+
+@pytest.mark.parametrize(
     ("team", "scheme", "finding"),
     [
         ("bookkeeper+treasurer", schemes.forge_statement, TOO_MUCH),

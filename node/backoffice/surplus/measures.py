@@ -6,24 +6,26 @@ of a month keeps 16 bytes for each change, too, since it is that of a member's a
 """
 
 from array import array
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator
 from functools import cached_property
 from itertools import chain
 from typing import Any, Final, NamedTuple, Protocol, TypeAlias
 
 from node.backoffice.surplus.balances import Change, Year, sum_days, sum_month_ends, sum_month_lows
-from node.common.journal.postings import class_of
+from node.common.journal.postings import asset_of, class_of
 from protocol import codec
 from protocol.contracts.ledger.accounts import AccountName, Side, account_key
 from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.lending import records as lending
 from protocol.contracts.lending.product_records import get_stored, guarantors_key
+from protocol.contracts.lending.year_end import RETURNED_INTEREST
 from protocol.contracts.members.records import HEIGHT_LAST, MEMBERS, get_member
 from protocol.contracts.savings import records as savings
 from protocol.contracts.shares import records as shares
 from protocol.contracts.surplus.notes import scan_noted
 from protocol.contracts.surplus.records import Measure, Sample, Source
+from protocol.contracts.treasury.cut_off import CUT_OFF
 from protocol.contracts.treasury.value_dates import DATED_ROWS, DatedRow
 from protocol.money import compute_day
 from protocol.vm.records import replace
@@ -31,6 +33,8 @@ from protocol.vm.view import StateReader, View
 
 LIABILITIES: Final = range(2_000, 3_000)
 _SUB_BYTES: Final = 4
+_INTEREST_CLASSES: Final = (Chart.INTEREST_RECEIVABLE, Chart.INTEREST_INCOME)
+_OTHER_DEBTS: Final = (Chart.LOANS, Chart.PENALTIES_RECEIVABLE)
 
 Points: TypeAlias = dict[int, int]
 """By member."""
@@ -234,18 +238,47 @@ class Measures:
     def _sum_loan_interest(self, measure: Measure) -> Points:
         """Sum the interest that was paid on each member's loans; what was waived or written off was not.
 
-        With value dates, what guarantors have paid is not the borrower's patronage either.
+        With value dates, what guarantors have paid is not the borrower's patronage either. One row may
+        then hold the difference of a replay across a year's end, so the cut-off divides it between the years.
         """
-        points: Points = defaultdict(int)
+        paid = Counter[int]()
         for account, rows in self._walk(measure):
             product = get_stored(self._view, AccountName.from_key(account).sub).terms
             of_guarantors = guarantors_key(product) if self._year.is_dated else None
             for row in rows:
-                is_paid = row.code == PostingCode.LOAN_MOVED and row.contra_class in LIABILITIES
-                if is_paid and row.contra != of_guarantors and self._is_of_year(account, row):
-                    loan = lending.get_loan(self._view, int.from_bytes(row.ref, "big"))
-                    points[loan.member] += row.credited
+                if row.time in self._times and row.contra != of_guarantors and self._is_paid(account, row):
+                    paid[int.from_bytes(row.ref, "big")] += row.credited
+        if self._year.is_dated:
+            paid.update(self._sum_late_interest(self._year.name))
+            paid.subtract(self._sum_late_interest(self._year.name - 1))
+        points: Points = defaultdict(int)
+        for loan, amount in paid.items():
+            points[lending.get_loan(self._view, loan).member] += amount
         return points
+
+    def _is_paid(self, account: bytes, row: Row) -> bool:
+        """Return whether a row pays interest, or corrects how a payment was split after its value date."""
+        return row.code == PostingCode.LOAN_MOVED and (
+            row.contra_class in LIABILITIES
+            or (row.contra_class in _OTHER_DEBTS and self._find_dated(account, row) is not None)
+        )
+
+    def _sum_late_interest(self, year: int) -> Counter[int]:
+        """Sum by loan the interest that its borrower had paid by a year's end, but that was posted later.
+
+        What the cut-off adds to a loan's interest income and not to its receivable has been paid. Both tables
+        stop changing for a loan when the year is closed.
+        """
+        paid = Counter[int]()
+        for key, late in CUT_OFF.scan(self._view, year):
+            __, account, loan, __ = CUT_OFF.parts(key)
+            if loan and class_of(account) in _INTEREST_CLASSES and asset_of(account) == self._asset:
+                paid[loan] -= late.balance
+        for key, returned in RETURNED_INTEREST.scan(self._view, year):
+            __, loan = RETURNED_INTEREST.parts(key)
+            if get_stored(self._view, lending.get_loan(self._view, loan).product).terms.asset == self._asset:
+                paid[loan] += returned.amount
+        return paid
 
     def _sum_paid_to(self, measure: Measure) -> Points:
         """Sum what went from each member's free balance to that of an address, less what came back."""

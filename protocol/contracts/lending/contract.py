@@ -297,6 +297,7 @@ VERSION_4: Final = dataclasses.replace(
         checkpoints.CHECKPOINT_ROWS,
         year_end.YEAR_TOTALS,
         year_positions.YEAR_POSITIONS,
+        year_end.RETURNED_INTEREST,
         cover.ENDED_LOANS,
         cover.KEPT_GUARANTEES,
         cover.MISSING_COVER,

@@ -38,6 +38,7 @@ from protocol.contracts.lending.posting import (
     settle_total,
     write_rows,
 )
+from protocol.contracts.lending.product_records import guarantors_key
 from protocol.contracts.lending.records import EVENTS, ID, Entry, EntryKind, LoanStatus, put_loan
 from protocol.contracts.lending.replay import History, Replay, Start, Step, end_of
 from protocol.contracts.lending.restitution import Spare, find_source, give_back, make_spare
@@ -195,6 +196,11 @@ class Revision:
         self._save(book, account, amount, [(one.account, one.split) for one in others])
         for one in reversed(others):
             give_back(ctx, number, book, one, account)
+            entry = one.step.entry
+            if entry.kind == EntryKind.INTEREST_FORGIVEN or one.account == guarantors_key(book.product):
+                year_end.note_returned_interest(
+                    ctx, number, book.product.asset, entry.day, one.split.interest
+                )
         if others:
             cover.fit(ctx, number, book.loan, book.product, book.state.principal_out, may_grow=True)
             cover.follow(ctx, number, book)

@@ -18,8 +18,9 @@ from protocol.contracts.treasury.years import find_year, get_calendar
 from protocol.finance.provisioning import compute_top_up
 from protocol.vm.context import Context
 from protocol.vm.keys import uint_key
-from protocol.vm.records import replace
+from protocol.vm.records import Record, replace
 from protocol.vm.tables import Table
+from protocol.vm.values import Amount
 
 YEAR_TOTALS: Final = Table(
     ID,
@@ -28,6 +29,17 @@ YEAR_TOTALS: Final = Table(
     (uint_key("product", 16), uint_key("year", 16)),
     Total,
     doc="The sums of a product at the end of a year. Late entries update its classes and its floor.",
+)
+
+
+class ReturnedInterest(Record):
+    """Interest that guarantors had paid or that was waived by a year's end, and that a later replay undid."""
+
+    amount: Amount
+
+
+RETURNED_INTEREST: Final = Table(
+    ID, 151, "returned_interest", (uint_key("year", 16), uint_key("loan", 32)), ReturnedInterest
 )
 
 
@@ -90,6 +102,14 @@ def note_change(ctx: Context, number: int, old: State, book: Book, payer: bytes 
             allowance[state.loan_class] = max(allowance[state.loan_class] + sign * state.allowance, 0)
         total = replace(total, class_principal=tuple(principal), class_allowance=tuple(allowance))
         note_total(ctx, book.loan.product, product, total, last_day)
+
+
+def note_returned_interest(ctx: Context, number: int, asset: int, day: int, amount: int) -> None:
+    """Record the part of a loan's cut-off that is not the borrower's patronage, for an event of a day."""
+    for last_day in list_last_days(ctx, asset, day) if amount else ():
+        key = RETURNED_INTEREST.key(get_calendar(ctx.view).compute_year(last_day), number)
+        row = RETURNED_INTEREST.get(ctx.view, key)
+        RETURNED_INTEREST.put(ctx.view, key, ReturnedInterest(amount + (row.amount if row else 0)))
 
 
 def note_penalties(ctx: Context, number: int, book: Book, amount: int) -> None:

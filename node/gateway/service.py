@@ -15,7 +15,7 @@ from pathlib import Path
 from typing import Any, Final
 
 from node.backoffice.audit.access_log import ReadLog
-from node.backoffice.audit.populations import Holding
+from node.backoffice.audit.populations import Listed, Moment
 from node.backoffice.audit.sampling import Population
 from node.backoffice.controls.trail import Trail
 from node.backoffice.loans.arrears import ArrearsIndex
@@ -131,7 +131,7 @@ class Service:
         self.read_log = ReadLog(home)
         self.officer_views = OfficerViews()
         self.faults = FaultReports(home)
-        self.populations: dict[tuple[Population, int, int], list[Holding]] = {}
+        self.populations: dict[tuple[Population, int, Moment], Listed] = {}
         self.waiting = PendingItems()
         self.trail = Trail()
         self.reviews: dict[tuple[int, int, str], tuple[Iterator[Any], list[Any]]] = {}

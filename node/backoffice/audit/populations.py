@@ -1,6 +1,7 @@
 """Every loan, savings account, share capital or free balance after any block: what samples are drawn from.
 
-Old states are not kept, so an amount is today's less what the journal has moved since.
+Old states are not kept, so an amount is today's less what the journal has moved since. The cut-off of a year
+that had ended is added, as in the members' balances.
 """
 
 from bisect import bisect_right
@@ -9,6 +10,7 @@ from collections.abc import Iterator
 from typing import Final, NamedTuple
 
 from node.backoffice.audit.sampling import Population
+from node.backoffice.risk.day_balances import Books
 from node.common.journal.postings import Posting, class_of, decode_posting, owner_of
 from node.store.journal import load_record
 from node.store.store import Store
@@ -19,7 +21,6 @@ from protocol.contracts.lending.product_records import PRODUCTS, ledger_key
 from protocol.contracts.members.records import MEMBERS, find_by_account
 from protocol.contracts.savings import records as savings
 from protocol.contracts.shares import records as shares
-from protocol.vm.view import StateReader, View
 
 _ROWS_AT_ONCE: Final = 200
 
@@ -32,12 +33,32 @@ class Holding(NamedTuple):
     amount: int
 
 
+class Moment(NamedTuple):
+    """The time of a population.
+
+    Args:
+        height: of the last block of the day, or an earlier one; not below the store's snapshot.
+        posted_before: the cut-off counts as far as it was posted before this day.
+    """
+
+    day: int
+    height: int
+    posted_before: int = lending.DAY_NEVER
+
+
+class Listed(NamedTuple):
+    """The rows of a population, and whether its currency had a cut-off to add."""
+
+    rows: list[Holding]
+    has_cut_off: bool
+
+
 class BroughtInLater(Exception):
     """Loans of old books came in after the block; the journal does not say which."""
 
 
-def list_population(store: Store, of: Population, asset: int, height: int) -> list[Holding]:
-    """List the rows that were above zero after a block, which is not below the store's snapshot.
+def list_population(store: Store, of: Population, asset: int, moment: Moment) -> Listed:
+    """List the rows that were above zero at a moment.
 
     Raises:
         BroughtInLater: of loans.
@@ -45,14 +66,18 @@ def list_population(store: Store, of: Population, asset: int, height: int) -> li
     *Cost*: a search in the journal of each account; for loans, the rows of class 1110 since the block.
     """
     with store.view() as state:
-        past = _Past(store, state, height)
+        past = _Past(Books(store, state), asset, moment)
         walk = {"loans": past.walk_loans, "savings": past.walk_savings, "shares": past.walk_shares}
-        return sorted(one for one in walk.get(of, past.walk_balances)(asset) if one.amount > 0)
+        rows = sorted(one for one in walk.get(of, past.walk_balances)(asset) if one.amount > 0)
+        return Listed(rows, bool(past.cut_off))
 
 
 class _Past:
-    def __init__(self, store: Store, state: StateReader, height: int) -> None:
-        self._store, self._state, self._view, self._height = store, state, View(state), height
+    def __init__(self, books: Books, asset: int, moment: Moment) -> None:
+        self._store, self._state, self._view = books.store, books.state, books.view
+        self._height = moment.height
+        self.cut_off = books.list_cut_off(asset, moment.day, moment.posted_before)
+        self._added = books.sum_cut_off(asset, moment.day, moment.posted_before)
 
     def walk_balances(self, asset: int) -> Iterator[Holding]:
         for key, row in MEMBERS.scan(self._view):
@@ -87,6 +112,9 @@ class _Past:
                 if posting.code != PostingCode.LOAN_MOVED:
                     raise BroughtInLater
                 out[int.from_bytes(posting.ref, "big")] -= posting.signed
+        for row in self.cut_off:
+            if row.loan and class_of(row.account) == Chart.LOANS:
+                out[row.loan] += row.debit
         for loan, amount in out.items():
             if amount:
                 yield Holding(loan, lending.get_loan(self._view, loan).member, amount)
@@ -101,6 +129,9 @@ class _Past:
                 yield AccountName.from_key(account), account
 
     def _find_balance(self, account: bytes) -> int:
+        return self._find_posted_balance(account) + self._added[account]
+
+    def _find_posted_balance(self, account: bytes) -> int:
         def find_height(sequence: int) -> int:
             posting = self._load(account, sequence)
             return 0 if posting is None else posting.height  # none: it lies below the snapshot

@@ -17,6 +17,7 @@ from node.store.store import Store
 from protocol import codec
 from protocol.contracts.ledger.accounts import ACCOUNT, TOTAL, Side, compute_balance
 from protocol.contracts.ledger.months import find_closing
+from protocol.contracts.lending.records import DAY_NEVER
 from protocol.contracts.treasury.cut_off import CUT_OFF
 from protocol.contracts.treasury.years import LATE_DAYS, get_calendar
 from protocol.money import compute_day, compute_midnight, date_from_days, days_from_date, days_in_month
@@ -77,7 +78,7 @@ class Books:
         self.store, self.state, self.view, self.pulse = store, state, View(state), pulse
         self.genesis, self._base = store.genesis(), store.base()
         self._days: dict[int, int] = {}
-        self._cut_offs: dict[tuple[int, int], Counter[bytes]] = {}
+        self._cut_offs: dict[tuple[int, int, int], Counter[bytes]] = {}
         self.time = state.head.time_ms // 1_000
         self.first_day, self.last_day = self.find_day(self._base), self.find_day(state.height)
 
@@ -149,22 +150,23 @@ class Books:
                 sums[account_class] += late.balance
         return sums
 
-    def list_cut_off(self, asset: int, day: int) -> list[CutOff]:
+    def list_cut_off(self, asset: int, day: int, posted_before: int = DAY_NEVER) -> list[CutOff]:
         """List the same by account and loan. Versions of `treasury` before 4 have noted only the classes."""
         found = []
         for key, late in CUT_OFF.scan(self.view, self.find_ended_year(day)) if day < self.last_day else ():
             __, account, loan, posted = CUT_OFF.parts(key)
-            if late.balance and posted > day and asset_of(account) == asset:
+            if late.balance and day < posted < posted_before and asset_of(account) == asset:
                 found.append(CutOff(account, loan, posted, late.balance))
         return found
 
-    def sum_cut_off(self, asset: int, day: int) -> Counter[bytes]:
+    def sum_cut_off(self, asset: int, day: int, posted_before: int = DAY_NEVER) -> Counter[bytes]:
         """Return what the cut-off adds to the balance of each account at the end of a day."""
-        if (asset, day) not in self._cut_offs:
-            sums = self._cut_offs[asset, day] = Counter[bytes]()
-            for row in self.list_cut_off(asset, day):
+        key = (asset, day, posted_before)
+        if key not in self._cut_offs:
+            sums = self._cut_offs[key] = Counter[bytes]()
+            for row in self.list_cut_off(*key):
                 sums[row.account] += compute_balance(row.account, row.debit, 0)
-        return self._cut_offs[asset, day]
+        return self._cut_offs[key]
 
     def sum_days(self, asset: int, first_day: int, last_day: int) -> dict[int, Sums]:
         """Add up the journal rows of some days by class; it does not look at the totals of the state.

@@ -8,7 +8,7 @@ from typing import Annotated, Any, Final
 import msgspec
 
 from node.backoffice.audit.access_log import TOKEN_HOLDER, ReadLog
-from node.backoffice.audit.populations import BroughtInLater, Holding, list_population
+from node.backoffice.audit.populations import BroughtInLater, Moment, list_population
 from node.backoffice.audit.sampling import Draw, Population
 from node.client.json_values import to_hex
 from node.common.rpc_errors import RpcFailure
@@ -26,7 +26,7 @@ from protocol.addresses import parse_address
 from protocol.chain.receipt import decode_receipt
 from protocol.contracts import documents
 from protocol.contracts.audit.records import ENGAGEMENTS
-from protocol.money import compute_midnight, days_from_date
+from protocol.money import compute_day, compute_midnight, days_from_date
 from protocol.types import Height
 
 HOLDINGS_PAGE_ROWS: Final = 2_000
@@ -34,7 +34,10 @@ READINGS_PAGE_DAYS: Final = 31
 
 
 class HoldingsParams(Params):
-    """What to list, as a day ended, or before a block where that is earlier."""
+    """What to list, as a day ended, or before a block where that is earlier.
+
+    A year's cut-off counts as far as it was posted before the day of that block, or of the newest one.
+    """
 
     of: Population
     day: Day
@@ -61,8 +64,11 @@ class Holdings(Form):
 
 async def list_holdings(call: Call, params: HoldingsParams) -> Holdings:
     """List a page of what samples are drawn from."""
-    height = find_population_height(call, params.day, params.before or call.height + 1)
-    wanted, kept = (params.of, params.asset, height), call.service.populations
+    before = min(params.before or call.height + 1, call.height + 1)
+    moment = find_population_moment(call, params.day, before)
+    # Callers ask for the next page before the block after `height`, which must give them the same cut-off.
+    known = min(before, call.height) - 1
+    wanted, kept = (params.of, params.asset, moment), call.service.populations
     if wanted not in kept:
         try:
             listed = await asyncio.to_thread(list_population, call.store, *wanted)
@@ -70,27 +76,29 @@ async def list_holdings(call: Call, params: HoldingsParams) -> Holdings:
             raise RpcFailure("reader.unknown_day", day=params.day) from None
         kept.clear()  # the newest one is kept for its further pages
         kept[wanted] = listed
-    rows: list[Holding] = kept[wanted]
+    rows, has_cut_off = kept[wanted]
     first = bisect_right(rows, params.after, key=lambda one: one.row)
     page = rows[first : first + HOLDINGS_PAGE_ROWS]
     following = page[-1].row if first + len(page) < len(rows) else None
-    return Holdings(height, [HoldingForm.of(one) for one in page], following)
+    return Holdings(known if has_cut_off else moment.height, [HoldingForm.of(one) for one in page], following)
 
 
-def find_population_height(call: Call, day: str, before: int) -> int:
-    """Return the height of a day's last block, or the one before another height where that is earlier.
+def find_population_moment(call: Call, day: str, before: int) -> Moment:
+    """Return the end of a day, or the block before a height where that is earlier.
+
+    The cut-off is kept by the day of posting. Only the days that were over at that height count, so that
+    later entries never change a sample.
 
     Raises:
         RpcFailure: reader.unknown_day.
     """
-    date = parse_day(day)
-    midnight = compute_midnight(
-        days_from_date(date.year, date.month, date.day) + 1, call.facts.genesis.utc_offset_seconds
-    )
-    height = min(_find_height(call, midnight), before) - 1
+    date, offset = parse_day(day), call.facts.genesis.utc_offset_seconds
+    number = days_from_date(date.year, date.month, date.day)
+    height = min(_find_height(call, compute_midnight(number + 1, offset)), before) - 1
     if height < call.store.base():
         raise RpcFailure("reader.unknown_day", day=day)
-    return height
+    time = call.time_ms_of(Height(min(before, call.height))) // 1_000
+    return Moment(number, height, compute_day(time, offset))
 
 
 def _find_height(call: Call, time: int) -> int:

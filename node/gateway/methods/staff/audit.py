@@ -191,11 +191,11 @@ async def draw_sample(call: Call, params: SampleParams) -> DrawnSample:
         raise RpcFailure("report.refused", detail=why.without_stop())
     draw, seed = sampling.Draw.read(found.kind), sampling.compute_seed(secret, from_hex(found.next_block))
     assert draw is not None, "only seeds are listed"
-    height = readers.find_population_height(call, draw.day, found.height)
+    moment = readers.find_population_moment(call, draw.day, found.height)
 
     def make() -> SampleResult:
         try:
-            rows = {one.row: one for one in list_population(call.store, draw.of, params.asset, height)}
+            rows = {one.row: one for one in list_population(call.store, draw.of, params.asset, moment).rows}
         except BroughtInLater:
             raise RpcFailure("reader.unknown_day", day=draw.day) from None
         amounts = {number: one.amount for number, one in rows.items()}

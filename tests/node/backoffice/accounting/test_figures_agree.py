@@ -4,14 +4,17 @@ Ten loans of 120,000.00 at 12 % are paid out on 15 September. Loans 1 to 7 pay O
 loan 2 is rescheduled on 30 December. Loans 8 and 9 pay on time, and loan 10 is written off.
 """
 
+
 import pytest
 
 from node.backoffice.accounting import control_accounts
 from node.backoffice.accounting.control_accounts import compare_on
+from node.backoffice.audit.populations import Moment, list_population
 from node.backoffice.loans.loan_book import LoanAmounts, read_loan_book
 from node.backoffice.risk.day_balances import Books
 from node.backoffice.terms.products import LOAN, SAVINGS
 from node.common.failure import Failure
+from node.gateway.methods import readers
 from node.gateway.methods.staff import dashboard, long_reports
 from protocol.contracts.bank.records import Target, TargetKind, get_linked
 from protocol.contracts.charging.records import Occasion, Price
@@ -23,6 +26,7 @@ from tests.node.cli.member.founded_shell import StoredCoop, open_town
 from tests.protocol.contracts.bank import banked as bank
 from tests.protocol.contracts.charges import charging
 from tests.protocol.contracts.loan_coop import PLAIN, day_of, go_to
+from tests.protocol.contracts.loan_history.usual_loan import year_end
 from tests.protocol.contracts.settlement import leavers
 from tests.protocol.founded import DOC, add_officers, c
 
@@ -218,6 +222,38 @@ def test_the_checklists_name_the_accounts_that_differ(town, monkeypatch):
     monkeypatch.setattr(control_accounts, "read_loan_book", lose_a_loan)
     month, year = read_open_checks(town)
     assert (month["lists"], year["lists"]) == (1, {"numbers": "1010, 1110, 1120, 1190"})
+
+
+def sum_holdings(town, of, before=None):
+    total, after = 0, 0
+    while after is not None:
+        page = ask(town, "audit_listHoldings", of=of, day=YEAR_END, before=before, after=after)
+        total += sum(int(one["amount"]) for one in page["items"])
+        after, before = page["next"], page["height"] + 1
+    return total
+
+
+def test_the_auditors_populations_add_up_to_the_balance_sheet(town, monkeypatch):
+    coop, classes = town.coop, {"loans": 1110, "balances": 2010, "savings": 2020, "shares": 3010}
+
+    def read_sheet():
+        return [abs(one) for one in year_end(coop, *classes.values())]
+
+    monkeypatch.setattr(readers, "HOLDINGS_PAGE_ROWS", 3)
+    post_december(coop)
+    post(coop, 250_000_00, TargetKind.MEMBER, coop.number[coop.members[26]], "2026-12-28")
+    post(coop, 5_000_00, TargetKind.SHARES, coop.number[coop.members[27]], "2026-12-28")
+    with town.chain.store.view() as state:
+        end = Moment(day_of(YEAR_END), Books(town.chain.store, state).find_height(day_of(YEAR_END) + 1) - 1)
+    listed = [list_population(town.chain.store, of, 1, end).rows for of in classes]
+    assert [sum(one.amount for one in rows) for rows in listed] == (sheet := read_sheet())
+    go_to(coop, "2027-01-06")
+    assert [sum_holdings(town, of) for of in classes] == sheet
+    seed_height = coop.height
+    post(coop, 22_340_00, TargetKind.LOAN, 3, "2026-12-28")
+    go_to(coop, "2027-01-07")
+    assert [sum_holdings(town, of) for of in classes] == read_sheet() != sheet
+    assert [sum_holdings(town, of, seed_height) for of in classes] == sheet, "a sample never changes"
 
 
 def test_a_loan_officer_reads_the_loan_book_and_no_other_report(town):

@@ -4,9 +4,11 @@ from collections.abc import Iterator
 from itertools import takewhile
 from typing import Final, NamedTuple
 
-from node.backoffice.accounting.control_accounts import compare_on
+from node.backoffice.accounting.control_accounts import review_on
 from node.backoffice.accounting.source import Options
+from node.backoffice.bank.matching import TRANSIT_DAYS_MAX
 from node.backoffice.bank.status import AccountStatus, list_statuses
+from node.backoffice.controls.open_requests import list_dated
 from node.backoffice.risk.day_balances import Books, NoJournal
 from node.common.i18n.message import Message, _
 from node.common.journal.model import format_amount
@@ -47,6 +49,8 @@ class Missing(NamedTuple):
 
 
 _COMPARE_COMMAND: Final = "coopd export csv --report control-accounts --out FILE"
+NEGATIVE: Final = "negative"
+"""The one kind from `check_lists` that concerns only a year."""
 NOT_COMPARED: Final = Missing(
     "lists_unchecked", _("This node has not compared the lists with the trial balance"), _COMPARE_COMMAND
 )
@@ -58,22 +62,32 @@ def list_missing(books: Books, asset: int, year: int) -> list[Missing]:
     return [
         *check_bank(books, asset, last_day, last_day),
         *_check_waiting(books.view, asset, year),
+        *_check_requests(books, asset, year),
         *_check_classes(books, asset, year),
         *_check_old_books(books.view, asset, year),
     ]
 
 
 def check_lists(store: Store, day: int, options: Options) -> list[Missing]:
-    """Compare every list with the trial balance of a day. It reads all accounts and loans."""
+    """Compare every list with the trial balance of a day, and find negative balances at a year's end.
+
+    It reads all accounts and loans.
+    """
     try:
-        differing = [one.account_class for one in compare_on(store, day, options) if one.difference]
+        review = review_on(store, day, options)
     except NoJournal:
         return [NOT_COMPARED]
-    what = _(
-        "General ledger accounts that differ from their list or from the bank: {numbers}",
-        numbers=_join(differing),
-    )
-    return [Missing("lists", what, f"{_COMPARE_COMMAND} --to-day {format_day(day)}")] if differing else []
+    missing, until = [], f"--to-day {format_day(day)}"
+    if differing := [one.account_class for one in review.comparisons if one.difference]:
+        what = _(
+            "General ledger accounts that differ from their list or from the bank: {numbers}",
+            numbers=_join(differing),
+        )
+        missing.append(Missing("lists", what, f"{_COMPARE_COMMAND} {until}"))
+    if review.negative_members:
+        what = _("Members with a negative balance at the end of the year: {n}", n=review.negative_members)
+        missing.append(Missing(NEGATIVE, what, f"coopd export csv --report balances --out FILE {until}"))
+    return missing
 
 
 def check_bank(books: Books, asset: int, statement_day: int, last_day: int) -> list[Missing]:
@@ -141,6 +155,22 @@ def _check_linked(view: View, asset: int, statement_day: int, last_day: int) -> 
             "Entries of bank statements up to the end of the year that are not assigned yet: {n}", n=count
         )
         yield Missing("unassigned", what, "coop bank open")
+    if overdue := _list_overdue_transit(view, asset, statement_day, last_day):
+        what = _(
+            "Money in transit (general ledger account 1030) that has not arrived within {days} days: "
+            "items no. {numbers}",
+            days=TRANSIT_DAYS_MAX,
+            numbers=_join(overdue),
+        )
+        yield Missing("in_transit", what, "coop bank open")
+
+
+def _list_overdue_transit(view: View, asset: int, statement_day: int, last_day: int) -> list[int]:
+    """List the items up to a day that are still in transit, although the statements should have them."""
+    reported = max(statement_day, min((day for __, day in list_reconciled_days(view, asset)), default=0))
+    until = min(last_day, reported - TRANSIT_DAYS_MAX)
+    items = ITEMS.scan_index(view, OPEN_ITEMS, asset, Chart.IN_TRANSIT)
+    return [number for __, __, day, number in items if day <= until]
 
 
 def compare_statement(books: Books, asset: int, keeper: Address, row: Custodian) -> Iterator[Missing]:
@@ -244,6 +274,14 @@ def _check_waiting(view: View, asset: int, year: int) -> Iterator[Missing]:
     if findings := [number for _, number in FINDINGS.scan_index(view, UNSETTLED)]:
         what = _("Open audit findings: no. {numbers}", numbers=_join(findings))
         yield Missing("findings", what, "coop audit findings")
+
+
+def _check_requests(books: Books, asset: int, year: int) -> Iterator[Missing]:
+    calendar = get_calendar(books.view)
+    days = range(calendar.compute_first_day(year), calendar.compute_last_day(year) + 1)
+    if numbers := list_dated(books.view, asset, days, books.genesis.utc_offset_seconds):
+        what = _("Pending requests that are dated in the year: no. {numbers}", numbers=_join(numbers))
+        yield Missing("requests", what, "coop approvals")
 
 
 def _check_classes(books: Books, asset: int, year: int) -> Iterator[Missing]:

@@ -4,7 +4,7 @@ from collections import Counter
 from dataclasses import replace
 from typing import Final, NamedTuple
 
-from node.backoffice.accounting.member_lists import BALANCE_CLASSES, sum_balances
+from node.backoffice.accounting.member_lists import BALANCE_CLASSES, NOBODY, sum_balances
 from node.backoffice.accounting.source import Options, Source, open_source
 from node.backoffice.accounting.tax_list import sum_other_entries, sum_taxes
 from node.backoffice.loans.loan_book import read_loan_book
@@ -53,13 +53,25 @@ class Comparison(NamedTuple):
         return self.listed + self.explained - self.booked
 
 
+class ListReview(NamedTuple):
+    """The comparisons of a day, and how many members have a negative balance if it ends a year."""
+
+    comparisons: list[Comparison]
+    negative_members: int
+
+
 def compare_on(store: Store, day: int, options: Options | None = None) -> list[Comparison]:
     """Open the books, and compare them at the end of a day."""
-    with open_source(store, IN_ENGLISH, lambda __: Days(None, day), options or Options()) as source:
-        return compare_lists(source)
+    return review_on(store, day, options or Options()).comparisons
 
 
-def compare_lists(source: Source) -> list[Comparison]:
+def review_on(store: Store, day: int, options: Options) -> ListReview:
+    """Open the books, and review their lists at the end of a day."""
+    with open_source(store, IN_ENGLISH, lambda __: Days(None, day), options) as source:
+        return review_lists(source)
+
+
+def review_lists(source: Source) -> ListReview:
     """Compare the lists at the end of the last day. Cost: all accounts and loans, and their later entries.
 
     Raises:
@@ -67,7 +79,8 @@ def compare_lists(source: Source) -> list[Comparison]:
     """
     book = read_loan_book(source.books, source.asset, source.last_day)
     listed, explained, loans = Counter(dict.fromkeys(BALANCE_CLASSES, 0)), _sum_unlisted(source), book.totals
-    for amounts in sum_balances(source, book).values():
+    balances = sum_balances(source, book)
+    for amounts in balances.values():
         for at, amount in amounts.items():
             listed[BALANCE_CLASSES[at]] += amount
     listed[Chart.INTEREST_RECEIVABLE], listed[Chart.PENALTIES_RECEIVABLE] = loans.interest, loans.penalties
@@ -75,13 +88,17 @@ def compare_lists(source: Source) -> list[Comparison]:
     listed[Chart.BANK], explained[Chart.BANK] = _sum_banks(source)
     listed[Chart.TAX_PAYABLE], explained[Chart.TAX_PAYABLE] = _sum_tax(source)
     booked = source.books.list_balances(source.asset, source.last_day)
-    return [Comparison(one, listed[one], explained[one], booked.get(one, 0)) for one in sorted(listed)]
+    negative = [member for member, held in balances.items() if member != NOBODY and min(held.values()) < 0]
+    return ListReview(
+        [Comparison(one, listed[one], explained[one], booked.get(one, 0)) for one in sorted(listed)],
+        len(negative) if source.books.is_year_end(source.last_day) else 0,
+    )
 
 
 def tabulate_control_accounts(source: Source) -> Table:
     """Return the comparison as a report."""
     tr, rows = source.place.tr, list[tuple[Cell, ...]]()
-    for one in compare_lists(source):
+    for one in review_lists(source).comparisons:
         amounts = map(source.figure, (one.listed, one.explained, one.booked, one.difference))
         rows.append((one.account_class, name_class(one.account_class, tr), *amounts))
     return Table(tr("Control accounts"), _COLUMNS, rows)

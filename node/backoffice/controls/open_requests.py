@@ -1,4 +1,4 @@
-"""The open requests that concern one member or one till, in the words of the banners that staff see."""
+"""The open requests that concern a year, or one member or till in the words of the banners that staff see."""
 
 from collections.abc import Iterator
 from typing import Final, Literal, NamedTuple, TypeAlias
@@ -10,7 +10,8 @@ from node.common.i18n.message import Message, _
 from node.common.i18n.shared_messages import TWO_SENTENCES
 from protocol.contracts.acts import DutyKind
 from protocol.contracts.assets.receipts import RECEIPTS, ReceiptId, get_receipt
-from protocol.contracts.controls.records import BY_SUBJECT, NEEDS, PROGRAMS, REQUESTS
+from protocol.contracts.bank_links import BANK_ID, ITEMS
+from protocol.contracts.controls.records import BY_SUBJECT, ITEM_REQUESTS, NEEDS, PROGRAMS, REQUESTS
 from protocol.contracts.controls.requests import list_needs
 from protocol.contracts.controls.reversal_holds import REVERSAL_HOLDS
 from protocol.contracts.controls.shortages import find_shortage
@@ -19,6 +20,7 @@ from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.stored import load_program
 from protocol.contracts.teller.records import find_debit
 from protocol.crypto import sha256
+from protocol.money import compute_day
 from protocol.types import Address
 from protocol.vm.view import View
 
@@ -75,6 +77,39 @@ def list_about_tills(at: StateAtTime, asset: int, tellers: list[Address]) -> dic
             )
             own.append(Notice(shortage.request, "shortage", text))
     return notices
+
+
+def list_dated(view: View, asset: int, days: range, utc_offset_seconds: int) -> list[int]:
+    """List the requests that would post as of some days, or were filed on them for an amount of money.
+
+    Journal entries and budget payments are left out, because `treasury` lists them. Cost: all open requests.
+    """
+    numbers = []
+    for key, request in REQUESTS.scan(view):
+        (number,) = REQUESTS.parts(key)
+        if ITEM_REQUESTS.get(view, ITEM_REQUESTS.key(number)) is not None:
+            continue
+        dates = [_find_date(view, call, asset) for call in _read_calls(view, number)]
+        if any(need.asset == asset and need.amount for need in list_needs(view, number)):
+            dates.append(compute_day(request.filed, utc_offset_seconds))
+        if any(day in days for day in dates):
+            numbers.append(number)
+    return numbers
+
+
+def _find_date(view: View, call: NamedCall, asset: int) -> int:
+    """Return the day as of which a call would post in a currency, or 0 if it names none."""
+    if call.arguments.get("asset", asset) != asset:
+        return 0
+    if receipt := _find_reversed(view, call):
+        return get_receipt(view, receipt).day
+    match call.arguments:
+        case {"day": int(day)}:
+            return day
+        case {"item": int(number)} if call.contract.id == BANK_ID:
+            item = ITEMS.get(view, ITEMS.key(number))
+            return item.day if item is not None and item.asset == asset else 0
+    return 0
 
 
 def _list_numbers(view: View, subject: Address) -> list[int]:

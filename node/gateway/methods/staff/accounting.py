@@ -9,7 +9,13 @@ from typing import Annotated, Any, Final
 import msgspec
 
 from node.backoffice.account_names import list_sub_accounts
-from node.backoffice.accounting.checklist import NOT_COMPARED, Missing, check_lists, compare_statement
+from node.backoffice.accounting.checklist import (
+    NEGATIVE,
+    NOT_COMPARED,
+    Missing,
+    check_lists,
+    compare_statement,
+)
 from node.backoffice.accounting.month_end import Check, check_month
 from node.backoffice.accounting.payment_lists import Batch, check_batch, count_payments
 from node.backoffice.accounting.source import Options, open_source
@@ -389,7 +395,7 @@ async def get_checklists(call: Call, params: TicketParams) -> Checklists:
     with suppress(RpcFailure):  # While other reports keep the gateway busy, this check stays open.
         ticket, compared = await await_report(call, params, ("lists", days), compare)
     lists = compared or {day: [NOT_COMPARED] for day in days}
-    month.checks.append(Check("lists", len(lists[month.last_day])))
+    month.checks.append(Check("lists", sum(one.kind != NEGATIVE for one in lists[month.last_day])))
     year.missing.extend(lists[year.last_day] if year.awaits_closing else ())
     is_comparing = ticket is not None and compared is None
     return Checklists(write_month_end(month), _write_year(year, call.language), ticket, is_comparing)

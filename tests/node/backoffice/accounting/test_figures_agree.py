@@ -4,11 +4,14 @@ Ten loans of 120,000.00 at 12 % are paid out on 15 September. Loans 1 to 7 pay O
 loan 2 is rescheduled on 30 December. Loans 8 and 9 pay on time, and loan 10 is written off.
 """
 
+from contextlib import closing
 
 import pytest
 
 from node.backoffice.accounting import control_accounts
+from node.backoffice.accounting.checklist import list_missing
 from node.backoffice.accounting.control_accounts import compare_on
+from node.backoffice.accounting.member_lists import sum_balances
 from node.backoffice.audit.populations import Moment, list_population
 from node.backoffice.loans.loan_book import LoanAmounts, read_loan_book
 from node.backoffice.risk.day_balances import Books
@@ -222,6 +225,40 @@ def test_the_checklists_name_the_accounts_that_differ(town, monkeypatch):
     monkeypatch.setattr(control_accounts, "read_loan_book", lose_a_loan)
     month, year = read_open_checks(town)
     assert (month["lists"], year["lists"]) == (1, {"numbers": "1010, 1110, 1120, 1190"})
+
+
+def test_the_years_checklist_names_cash_that_never_reached_the_bank(tmp_path):
+    coop = bank.add_bank(add_officers(StoredCoop(tmp_path / "store")))
+    go_to(coop, "2026-12-28")
+    coop.bring_cash(coop.till, coop.members[20], 40_000_00)
+    coop.checked(coop.bank, c("assets.settle", coop.bank, coop.till, 1, 40_000_00, coop.ref()))
+    with closing(coop.chain.store) as store:
+        for day, expected in (("2027-01-04", []), ("2027-01-05", ["in_transit"])):
+            go_to(coop, day)
+            bank.import_rows(coop, [], last_day=coop.today - 1)
+            with store.view() as state:
+                assert [one.kind for one in list_missing(Books(store, state), 1, 2026)] == expected
+
+
+def test_the_years_checklist_names_a_paper_receipt_that_waits_for_approval(town):
+    coop = town.coop
+    for slip, day, is_listed in ((b"P1", "2027-01-02", False), (b"P2", YEAR_END, True)):
+        call = c(
+            "teller.enter_paper_deposit", coop.till, coop.members[26], 1, 30_000_00, slip, (), day_of(day)
+        )
+        assert coop.file(coop.till, (), call)[1]
+        assert ("requests" in read_open_checks(town)[1]) == is_listed
+
+
+def test_only_the_years_checklist_counts_the_members_with_a_negative_balance(town, monkeypatch):
+    def overdraw(*arguments):
+        balances = sum_balances(*arguments)
+        balances[1][0], balances[2][0] = -1, balances[2][0] + balances[1][0] + 1
+        return balances
+
+    monkeypatch.setattr(control_accounts, "sum_balances", overdraw)
+    month, year = read_open_checks(town)
+    assert year["negative"] == {"n": "1"} and "lists" not in month
 
 
 def sum_holdings(town, of, before=None):

@@ -16,9 +16,13 @@ import { checkLine, listsRoute, monthChecks, monthTitle } from './month_end.js';
 
 /** Each check of the year: the kinds of items that it covers, and where they are dealt with. */
 const YEAR_CHECKS = {
-  bank: { kinds: ['statements', 'short', 'differs', 'unreconciled', 'unassigned'], route: 'accounting/bank' },
+  bank: {
+    kinds: ['statements', 'short', 'differs', 'unreconciled', 'unassigned', 'in_transit'],
+    route: 'accounting/bank',
+  },
   entries: { kinds: ['bookings', 'undated_bookings'], route: 'accounting/journal' },
   payments: { kinds: ['bills'], route: 'accounting/expenses' },
+  requests: { kinds: ['requests'], route: 'approvals' },
   depreciation: { kinds: ['depreciation'], route: 'accounting/journal/5020/1510' },
   suspense: { kinds: ['suspense'], route: 'accounting/ledger' },
   findings: { kinds: ['findings'], route: 'accounting/findings' },
@@ -75,13 +79,17 @@ function describeItem({ kind, values }) {
 
 function yearChecks({ missing, lastDay }) {
   const lists = { kinds: ['lists', 'lists_unchecked'], route: listsRoute(lastDay) };
+  const end = isoDay(lastDay);
+  const balances = { kinds: ['negative'], route: `reports/balances/${end}/${end}` };
   function line([name, { kinds, route }]) {
     const [items, text] = [missing.filter(({ kind }) => kinds.includes(kind)), t(`accounting.check.${name}`)];
     if (!items.length) return checkLine('passed', text);
     const below = items.map((one) => h('span.soft.small.below', describeItem(one)));
     return checkLine('open-item', [text, below], route && h('a', { href: `#${route}` }, t('accounting.open')));
   }
-  return h('ul.lines.checks', Object.entries({ ...YEAR_CHECKS, lists }).map(line));
+  // Negative balances are found with the comparison of the lists, so their line appears only if there are any.
+  const found = missing.some(({ kind }) => kind === 'negative') ? { balances } : {};
+  return h('ul.lines.checks', Object.entries({ ...YEAR_CHECKS, lists, ...found }).map(line));
 }
 
 function statements({ firstDay, lastDay, isClosed }) {

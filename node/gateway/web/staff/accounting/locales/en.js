@@ -146,6 +146,8 @@ export const TEXTS = {
   'accounting.check.entries': 'Journal entries posted',
   'accounting.check.payments': 'Budget payments made',
   'accounting.check.suspense': 'Suspense account cleared',
+  'accounting.check.requests': 'Requests of the year decided',
+  'accounting.check.balances': 'No member has a negative balance',
   'accounting.check.depreciation': 'Equipment depreciated',
   'accounting.check.findings': 'Audit findings settled',
   'accounting.check.opening': 'Opening balances complete',
@@ -196,6 +198,9 @@ export const TEXTS = {
   'accounting.missing.undated_bookings':
     'These will count in the new year: no. {numbers}. If one belongs to {year}, decline it and request it again for that year.',
   'accounting.missing.unreconciled': 'Not reconciled up to the end of the year, or different from the bank: {names}.',
+  'accounting.missing.in_transit': 'Money in transit that has not arrived within {days} days: items no. {numbers}.',
+  'accounting.missing.requests': 'Still pending: no. {numbers}.',
+  'accounting.missing.negative': 'Members with a negative balance at the end of the year: {n}.',
   'accounting.missing.bills': 'Unpaid bills that are not yet expenses of the year: no. {numbers}.',
   'accounting.missing.depreciation': 'Equipment of {amount} was not depreciated during the year.',
   'accounting.missing.suspense': '{amount} is still in suspense.',

@@ -23,8 +23,8 @@ from protocol.params import UINT32_MAX
 
 _CLOSING_CLASSES: Final = (Chart.INCOME_CLOSED, Chart.COST_CLOSED)
 
-_Amounts: TypeAlias = Counter[tuple[int, bytes]]
-"""Debits less credits by day of posting and account."""
+_Amounts: TypeAlias = Counter[tuple[int, bytes, int]]
+"""Debits less credits by day of posting, account and loan, which is 0 where there is none."""
 
 
 def sum_unreversed(books: Books, asset: int, day: int) -> _Amounts:
@@ -36,16 +36,17 @@ def sum_unreversed(books: Books, asset: int, day: int) -> _Amounts:
     if not TreasuryRules.after(books.view).cut_off:
         return amounts
 
-    def add(posted: int, account: bytes, debit: int) -> None:
+    def add(posted: int, account: bytes, debit: int, loan: int = 0) -> None:
         # A late closing entry cancels against its other side, as in the trial balance.
-        amounts[posted, surplus_key(asset) if class_of(account) in _CLOSING_CLASSES else account] += debit
+        account = surplus_key(asset) if class_of(account) in _CLOSING_CLASSES else account
+        amounts[posted, account, loan] += debit
 
     for key, late in LATE_DAYS.scan(books.view, asset, books.find_ended_year(day)):
         __, __, posted, class_ = LATE_DAYS.parts(key)
         if posted > day:
             add(posted, account_key(ADDRESS_OF, class_, asset), late.balance)
     for row in books.list_cut_off(asset, day):
-        add(row.posted, row.account, row.debit)
+        add(row.posted, row.account, row.debit, row.loan)
         add(row.posted, account_key(ADDRESS_OF, class_of(row.account), asset), -row.debit)
     return Counter({key: debit for key, debit in amounts.items() if debit})
 
@@ -61,18 +62,20 @@ def list_adjusting_entries(source: Source, asset: int) -> list[Posting]:
     ):
         end = calendar.compute_last_day(year)
         amounts = sum_unreversed(books, asset, end)
-        for (posted, account), debit in sorted(amounts.items()):
+        for (posted, account, loan), debit in sorted(amounts.items()):
             if posted in days and calendar.compute_year(posted) == year + 1:
-                entries.append(_make_entry(books, posted, ADJUSTMENT_REVERSED, account, -debit))
+                entries.append(_make_entry(books, posted, ADJUSTMENT_REVERSED, account, -debit, loan))
         if end in days:
             # With two open years, the adjustments of the first may still stand at the end of the second.
             earlier = sum_unreversed(books, asset, end - 1)
             amounts.subtract({key: debit for key, debit in earlier.items() if key[0] > end})
-            for (posted, account), debit in sorted(amounts.items()):
-                parts = list(_walk_described(source, texts, account, posted, year))
+            for (posted, account, loan), debit in sorted(amounts.items()):
+                parts = [] if loan else list(_walk_described(source, texts, account, posted, year))
                 parts.append((debit - sum(part for part, __ in parts), b""))
                 entries += [
-                    _make_entry(books, end, ADJUSTED, account, part, memo) for part, memo in parts if part
+                    _make_entry(books, end, ADJUSTED, account, part, loan, memo)
+                    for part, memo in parts
+                    if part
                 ]
     return sorted(entries, key=lambda entry: (entry.time, entry.code))
 
@@ -92,7 +95,9 @@ def _walk_described(
             yield dated.debit, memo
 
 
-def _make_entry(books: Books, day: int, code: int, account: bytes, debit: int, memo: bytes = b"") -> Posting:
+def _make_entry(
+    books: Books, day: int, code: int, account: bytes, debit: int, loan: int, memo: bytes = b""
+) -> Posting:
     return Posting(
         account,
         sequence=0,
@@ -103,7 +108,7 @@ def _make_entry(books: Books, day: int, code: int, account: bytes, debit: int, m
         is_credit=debit < 0,
         amount=abs(debit),
         code=code,
-        ref=b"",
+        ref=loan.to_bytes(5, "big") if loan else b"",
         balance=0,
         memo=memo,
     )

@@ -70,7 +70,7 @@ def sum_adjusted(source: Source) -> list[ClassRow]:
         opening[row.class_], debits[row.class_], credits[row.class_] = row[1:]
     if source.days.first:
         eve = min(source.first_day - 1, source.last_day)
-        for (__, account), debit in sum_unreversed(source.books, source.asset, eve).items():
+        for (__, account, __), debit in sum_unreversed(source.books, source.asset, eve).items():
             opening[class_of(account)] += debit
     for entry in list_adjusting_entries(source, source.asset):
         (credits if entry.is_credit else debits)[class_of(entry.account)] += entry.amount

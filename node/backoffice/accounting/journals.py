@@ -114,7 +114,7 @@ def load_journal(source: Source) -> Journal:
             closings[account] = compute_balance(account, 1, 0) * read_record(account, value).balance
     _take_back(closings, _walk_moves(source, range(_find_heights(source).stop, state.height + 1)))
     for number in _list_assets(source):
-        for (__, account), debit in sum_unreversed(source.books, number, source.last_day).items():
+        for (__, account, __), debit in sum_unreversed(source.books, number, source.last_day).items():
             closings[account] += debit
     return Journal(moves, _take_back(closings.copy(), moves), closings)
 

@@ -121,6 +121,10 @@ _ADJUSTMENTS: Final = {
     ADJUSTED: _("year-end adjustment", "posting"),
     ADJUSTMENT_REVERSED: _("year-end adjustment reversed", "posting"),
 }
+_LOAN_ADJUSTMENTS: Final = {
+    ADJUSTED: _("loan {loan}: year-end adjustment", "posting"),
+    ADJUSTMENT_REVERSED: _("loan {loan}: year-end adjustment reversed", "posting"),
+}
 _TAKEN_BACK: Final = {
     (PostingCode.LOAN_ACCRUED, Chart.INTEREST_RECEIVABLE): CODES[PostingCode.LOAN_ACCRUED_BACK],
     (PostingCode.LOAN_PENALTY, Chart.PENALTIES_RECEIVABLE): _("loan {loan}: penalty taken back", "posting"),
@@ -164,6 +168,8 @@ def find_movement(code: int, ref: bytes) -> tuple[Message, int] | None:
 def describe(posting: Posting, place: ExportContext) -> str:
     """Say what a movement was; the same for both of its accounts."""
     if is_adjustment(posting):
+        if posting.ref:
+            return place.tr(_LOAN_ADJUSTMENTS[posting.code], loan=int.from_bytes(posting.ref, "big"))
         return place.tr(_ADJUSTMENTS[posting.code])
     if moved := find_movement(posting.code, posting.ref):
         return place.tr(moved[0], number=moved[1])

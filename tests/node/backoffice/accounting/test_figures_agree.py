@@ -4,6 +4,8 @@ Ten loans of 120,000.00 at 12 % are paid out on 15 September. Loans 1 to 7 pay O
 loan 2 is rescheduled on 30 December. Loans 8 and 9 pay on time, and loan 10 is written off.
 """
 
+import csv
+import io
 from contextlib import closing
 
 import pytest
@@ -16,6 +18,7 @@ from node.backoffice.audit.populations import Moment, list_population
 from node.backoffice.loans.loan_book import LoanAmounts, read_loan_book
 from node.backoffice.risk.day_balances import Books
 from node.backoffice.terms.products import LOAN, SAVINGS
+from node.cli.operator.export import write_books
 from node.common.failure import Failure
 from node.gateway.methods import readers
 from node.gateway.methods.staff import dashboard, long_reports
@@ -291,6 +294,19 @@ def test_the_auditors_populations_add_up_to_the_balance_sheet(town, monkeypatch)
     go_to(coop, "2027-01-07")
     assert [sum_holdings(town, of) for of in classes] == read_sheet() != sheet
     assert [sum_holdings(town, of, seed_height) for of in classes] == sheet, "a sample never changes"
+
+
+def test_a_loans_adjustment_in_the_general_ledger_names_the_loan(town):
+    post_december(town.coop)
+    rows = csv.DictReader(io.StringIO(write_books(town.chain.store, "csv", YEAR_END, "", "ledger").content))
+    assert [
+        (one["description"], one["debit"], one["credit"])
+        for one in rows
+        if one["class"] == "1110" and "adjustment" in one["description"]
+    ] == [
+        ("loan 1: year-end adjustment", "", "20000.00"),
+        ("loan 1: year-end adjustment reversed", "20000.00", ""),
+    ]
 
 
 def test_a_loan_officer_reads_the_loan_book_and_no_other_report(town):

@@ -20,22 +20,22 @@ def check_lists(random, terms):
     with tempfile.TemporaryDirectory() as folder:
         office = Twin(terms, Path(folder, "store"))
         with closing(office.coop.chain.store) as store:
-            _check(office, store, random)
+            _check(office, store, random, Path(folder))
 
 
-def _check(office, store, random):
+def _check(office, store, random, home):
     coop, (*payments, bounced) = office.coop, draw_payments(random, office.first_day)
     office.play(payments, bounced, random.choice((2, 7, 30)), random.choice((3, 12)))
     office.reconcile(LAST_DAY)
     _compare(store, random.randrange(office.first_day, YEAR_END), YEAR_END, YEAR_END + 3, coop.today)
     coop.checked(coop.directors[-1], c("treasury.close_year", 1, 2026))
-    closed = _read_year(office, store)
+    closed = _read_year(office, store, home)
     office.enter(Payment(YEAR_END - 9, "statement", random.choice(("LOAN", "SAVINGS")), 5_000_00))
     for payment in [one for one in payments if one.channel != "counter"][:2]:
         office.reverse(payment)
     office.go_to(coop.today + 2)
     office.reconcile(coop.today)
-    if (now := _read_year(office, store)) != closed:
+    if (now := _read_year(office, store, home)) != closed:
         raise Finding(
             "a closed year changes", [(old, new) for old, new in zip(closed, now, strict=True) if old != new]
         )
@@ -48,8 +48,8 @@ def _compare(store, *days):
             raise Finding("a list does not add up to its account", day - YEAR_END, wrong)
 
 
-def _read_year(office, store):
-    with open_source(store, IN_ENGLISH, lambda _: Days(None, YEAR_END), Options()) as source:
+def _read_year(office, store, home):
+    with open_source(store, IN_ENGLISH, lambda _: Days(None, YEAR_END), Options(home)) as source:
         return (
             {account: balance for account, balance in office.read_year().items() if balance},
             read_loan_book(source.books, 1, YEAR_END),

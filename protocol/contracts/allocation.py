@@ -23,6 +23,7 @@ from protocol.contracts.lending import outside_payments
 from protocol.contracts.lending import records as loans
 from protocol.contracts.lending.catch_up import catch_up
 from protocol.contracts.lending.clearing import note_deposit
+from protocol.contracts.lending.debts import keeping_proceeds
 from protocol.contracts.lending.estates import reaching_estate, was_free_on
 from protocol.contracts.lending.outside_payments import (
     STEP_GAS_MAX,
@@ -256,7 +257,10 @@ def reverse_allocation(
     # Loan payments are undone newest first, so those that the current account has made since go before these.
     last = tuple([move for move in moves if move.target == Target.LOAN and rules.value_dates])
     first = tuple([move for move in moves if move not in last])
-    with reaching_estate(ctx, member or 0, asset, when=member is not None):
+    with (
+        reaching_estate(ctx, member or 0, asset, when=member is not None),
+        keeping_proceeds(ctx, account, asset),
+    ):
         owed = undo_moves(ctx, account, asset, first, days.value_day)
         if last:
             outside_payments.follow_money(ctx, account, asset, amount - _sum_repaid(last), days)

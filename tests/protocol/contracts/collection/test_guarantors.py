@@ -11,6 +11,7 @@ from tests.protocol.contracts.collection.defaults import (
     defaulted,
     find_referral,
     guarantee,
+    loan_product,
     repay,
     sacco,
     saved,
@@ -35,6 +36,17 @@ def test_money_that_reaches_the_defaulter_is_held_and_repays_the_guarantor_in_th
     go_to(coop, "2026-10-20")
     assert (balance(coop, bo), balance(coop, ada)) == (31_500_00, 18_500_00)
     borrow(coop, ada, 5_000_00, 3)
+
+
+def test_what_a_guarantor_has_paid_is_held_even_if_the_product_has_no_set_off():
+    coop, ada, *_ = sacco()
+    guarantee(coop, product=loan_product(coop, set_off=False))
+    go_to(coop, "2026-10-19")
+    give(coop, ada, 50_000_00)
+    assert (
+        coop.send(ada, c("assets.transfer", ada, coop.shop, 1, 18_500_01, None)).reason.rule == "lending.lien"
+    )
+    coop.do(ada, c("assets.transfer", ada, coop.shop, 1, 18_500_00, None))
 
 
 def test_a_guarantor_is_repaid_from_outside_money_only_once_it_has_cleared():

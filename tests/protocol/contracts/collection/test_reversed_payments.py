@@ -13,6 +13,7 @@ from tests.protocol.contracts.collection.defaults import (
     borrow,
     defaulted,
     find_referral,
+    loan_product,
     sacco,
     saved,
     state,
@@ -71,6 +72,16 @@ def test_a_reversed_payment_ranks_before_arrears():
     give(coop, ada, 8_000_00)
     go_to(coop, "2026-07-19")
     assert (total(coop, 1630), state(coop, loan).due) == (0, 7_300_00)
+
+
+def test_a_reversed_savings_deposit_leaves_nothing_under_the_lien_of_a_loan_without_set_off():
+    coop, ada, *_ = sacco()
+    book = save(coop, ada, 1_000_00)
+    borrow(coop, ada, product=loan_product(coop, set_off=False))
+    go_to(coop, "2026-07-25")
+    bounce(coop, post(coop, 500_00, "SAVINGS", book))
+    give(coop, ada, 500_00)
+    spend(coop, ada)
 
 
 def test_charges_rank_after_guarantors():

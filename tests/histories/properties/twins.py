@@ -18,6 +18,7 @@ LAST_PAYMENT, LAST_DAY = YEAR_END + 15, YEAR_END + 55
 LIEN = "the lien of the day of posting decided whether money went into savings or shares"
 CALL = "security would have been called on another day"
 SET_OFF = "other money was set off only after the reversal"
+AFTER_A_CALL = ("savings before tax", "guarantor's loss", "guarantee")
 
 
 def draw_payments(random, first_day, count=5):
@@ -85,17 +86,25 @@ class Twin(Office):
         self.has_other_money = bool(self.current and self.state.due)
 
     def list_calls(self):
-        return {one.day for one in self.list_events() if one.kind == EntryKind.TAKEN_FROM_SECURITY}
+        """List the days on which collection took security, or an advance. Ada never asks for a refund."""
+        kinds = (EntryKind.TAKEN_FROM_SECURITY, EntryKind.REFUNDED)
+        return {one.day for one in self.list_events() if one.kind in kinds}
+
+    def count_uncredited(self):
+        """Return the interest that was not yet in Ada's savings when they were called, if they were."""
+        return self.coop.ask("savings", "account", self.savings).interest if self.list_calls() else 0
 
     def read_positions(self):
         coop, loan = self.coop, self.state
         savings = coop.ask("savings", "account", self.savings)
+        saved = savings.balance + savings.interest + total(coop, Chart.TAX_PAYABLE)
         return {
+            "savings less debts": saved - loan.payoff - self.guarantors_loss,
             "payoff": loan.payoff,
             "advance": loan.advance,
             "penalties": loan.penalty_charged,
             "current account": self.current,
-            "savings before tax": savings.balance + savings.interest + total(coop, Chart.TAX_PAYABLE),
+            "savings before tax": saved,
             "shares": total(coop, Chart.SHARE_CAPITAL),
             "claim": total(coop, Chart.OWED_BY_MEMBERS),
             "guarantee": coop.ask("savings", "account", self.pledged).locked,
@@ -116,8 +125,12 @@ def compare(right, other, finding, with_year):
     )
     # A correction earns no interest on interest, which a set-off of the savings passes on to the loan.
     slack = 2 + max(total(one.coop, Chart.INTEREST_COST) for one in (right, other)) // 100
+    # Missed interest is credited a period later, so a call finds that much less in her savings.
+    unreached = abs(other.count_uncredited() - right.count_uncredited())
     differences = {
-        key: more for key in first | second if abs(more := second.get(key, 0) - first.get(key, 0)) > slack
+        key: more
+        for key in first | second
+        if abs(more := second.get(key, 0) - first.get(key, 0)) > slack + unreached * (key in AFTER_A_CALL)
     }
     if not differences:
         return None

@@ -8,7 +8,8 @@ from collections import defaultdict
 from functools import partial
 
 from protocol.contracts.ledger.chart import Chart
-from protocol.contracts.lending.records import EntryKind
+from protocol.contracts.lending.payments import PAYMENTS, Source
+from protocol.contracts.lending.records import EVENTS, EntryKind
 from tests.histories.properties.office import CHANNELS, YEAR_END, Office, Payment
 from tests.histories.world import Finding
 from tests.protocol.contracts.bank.banked import total
@@ -17,7 +18,7 @@ from tests.protocol.contracts.loan_coop import day_of
 LAST_PAYMENT, LAST_DAY = YEAR_END + 15, YEAR_END + 55
 LIEN = "the lien of the day of posting decided whether money went into savings or shares"
 CALL = "security would have been called on another day"
-SET_OFF = "other money was set off only after the reversal"
+SET_OFF = "other money took the place of the reversed payment on another day"
 AFTER_A_CALL = ("savings before tax", "guarantor's loss", "guarantee")
 
 
@@ -44,7 +45,8 @@ class Twin(Office):
 
     def __init__(self, terms, folder=None):
         super().__init__(terms, folder)
-        self.liens, self.has_other_money = {}, False
+        self.liens, self.has_other_money, self.calls_for_guarantor = {}, False, 0
+        self._is_set_off_a_call = "set_off" in terms[0]
 
     def play(self, payments, extra, lag=0, reversed_after=None):
         """Enter the payments some days late. The extra one is never made, or is reversed after some days.
@@ -70,6 +72,16 @@ class Twin(Office):
                 self.check_recourse()
         return self
 
+    def go_to(self, day):
+        """Let the days pass, and notice if Ada's savings are taken for Bo, which is no event of the loan."""
+        saved, events = self._sum_savings(), len(self._list_called())
+        super().go_to(day)
+        self.calls_for_guarantor += self._sum_savings() < saved and len(self._list_called()) == events
+
+    def _sum_savings(self):
+        savings = self.coop.ask("savings", "account", self.savings)
+        return savings.balance + savings.interest + total(self.coop, Chart.TAX_PAYABLE)
+
     def enter(self, payment):
         lien, before = self.lien.held, self._sum_saved()
         super().enter(payment)
@@ -83,12 +95,27 @@ class Twin(Office):
 
     def reverse(self, payment):
         super().reverse(payment)
-        self.has_other_money = bool(self.current and self.state.due)
+        # Other money is set off tonight, or it has covered the reversal and a set-off stands in its name.
+        stands = any(day >= payment.day for day in self._list_set_offs())
+        self.has_other_money = bool(self.current and (self.state.due or stands))
 
-    def list_calls(self):
+    def _list_set_offs(self):
+        payments = (
+            (EVENTS.get(self.view, EVENTS.key(*PAYMENTS.parts(key))), one)
+            for key, one in PAYMENTS.scan(self.view, self.loan)
+        )
+        return [
+            entry.day for entry, one in payments if one.source == Source.SET_OFF and not entry.is_reversed
+        ]
+
+    def _list_called(self):
         """List the days on which collection took security, or an advance. Ada never asks for a refund."""
         kinds = (EntryKind.TAKEN_FROM_SECURITY, EntryKind.REFUNDED)
-        return {one.day for one in self.list_events() if one.kind in kinds}
+        return [one.day for one in self.list_events() if one.kind in kinds]
+
+    def list_calls(self):
+        """Without the right of set-off, the current account too is called only when the loan is enforced."""
+        return {*self._list_called(), *(self._list_set_offs() if self._is_set_off_a_call else ())}
 
     def count_uncredited(self):
         """Return the interest that was not yet in Ada's savings when they were called, if they were."""
@@ -96,8 +123,7 @@ class Twin(Office):
 
     def read_positions(self):
         coop, loan = self.coop, self.state
-        savings = coop.ask("savings", "account", self.savings)
-        saved = savings.balance + savings.interest + total(coop, Chart.TAX_PAYABLE)
+        saved = self._sum_savings()
         return {
             "savings less debts": saved - loan.payoff - self.guarantors_loss,
             "payoff": loan.payoff,
@@ -136,7 +162,7 @@ def compare(right, other, finding, with_year):
         return None
     if any(other.liens[payment] != held for payment, held in right.liens.items()):
         return LIEN
-    if right.list_calls() != other.list_calls():
+    if (right.list_calls(), right.calls_for_guarantor) != (other.list_calls(), other.calls_for_guarantor):
         return CALL
     if other.has_other_money:
         return SET_OFF

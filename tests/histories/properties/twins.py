@@ -46,6 +46,7 @@ class Twin(Office):
     def __init__(self, terms, folder=None):
         super().__init__(terms, folder)
         self.liens, self.has_other_money, self.calls_for_guarantor = {}, False, 0
+        self.is_guarantee_used_up = False
         self._is_set_off_a_call = "set_off" in terms[0]
 
     def play(self, payments, extra, lag=0, reversed_after=None):
@@ -77,6 +78,12 @@ class Twin(Office):
         saved, events = self._sum_savings(), len(self._list_called())
         super().go_to(day)
         self.calls_for_guarantor += self._sum_savings() < saved and len(self._list_called()) == events
+        self.is_guarantee_used_up |= bool(
+            self.guarantors_loss and self.state.due and not self._count_locked()
+        )
+
+    def _count_locked(self):
+        return self.coop.ask("savings", "account", self.pledged).locked
 
     def _sum_savings(self):
         savings = self.coop.ask("savings", "account", self.savings)
@@ -117,6 +124,9 @@ class Twin(Office):
         """Without the right of set-off, the current account too is called only when the loan is enforced."""
         return {*self._list_called(), *(self._list_set_offs() if self._is_set_off_a_call else ())}
 
+    def sum_called(self):
+        return sum(one.amount for one in self.list_events() if one.kind == EntryKind.TAKEN_FROM_SECURITY)
+
     def count_uncredited(self):
         """Return the interest that was not yet in Ada's savings when they were called, if they were."""
         return self.coop.ask("savings", "account", self.savings).interest if self.list_calls() else 0
@@ -133,7 +143,7 @@ class Twin(Office):
             "savings before tax": saved,
             "shares": total(coop, Chart.SHARE_CAPITAL),
             "claim": total(coop, Chart.OWED_BY_MEMBERS),
-            "guarantee": coop.ask("savings", "account", self.pledged).locked,
+            "guarantee": self._count_locked(),
             "guarantor's loss": self.guarantors_loss,
         }
 
@@ -164,6 +174,8 @@ def compare(right, other, finding, with_year):
         return LIEN
     if (right.list_calls(), right.calls_for_guarantor) != (other.list_calls(), other.calls_for_guarantor):
         return CALL
+    if right.is_guarantee_used_up and right.sum_called() < other.sum_called():
+        return CALL  # The late payment had not yet freed a part of the guarantee, so the call took more.
     if other.has_other_money:
         return SET_OFF
     raise Finding(finding, differences)

@@ -8,7 +8,7 @@ import sys
 import threading
 from collections import Counter
 from collections.abc import Iterable, Iterator
-from contextlib import contextmanager
+from contextlib import closing, contextmanager
 from pathlib import Path
 from typing import NamedTuple
 
@@ -16,6 +16,7 @@ import pytest
 
 from node.backoffice.founding.programs import call
 from node.backoffice.notifier.database import open_notice_book
+from node.client.rpc import RpcClient
 from node.devtools.localnet.cluster import LocalNet
 from node.devtools.localnet.demo_coop import BOARD, NAMES, TREASURERS
 from node.devtools.localnet.demo_genesis import demo_address
@@ -25,7 +26,7 @@ from tests.cluster.real_cluster import coopd, own_port, run, wait_equal, wait_se
 from tests.demo_versions import add_founding_calls, list_demo_versions
 from tests.node.backoffice.notifier.receivers import Mailbox, serve_mail
 from tests.patience import PATIENCE_SECONDS
-from tests.web.village import FOUNDED_MS
+from tests.web.village import FOUNDED_MS, at
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
@@ -150,7 +151,7 @@ ROWS = (
         [Told("cy", "the amount you gave notice for is available", "通知的钱.*起可取")],
     ),
     (
-        ["coopd: localnet advance 2060-08-12T12:00 --steps 1"],
+        ["ada: savings deposit 3 ALL", "coopd: localnet advance 2060-08-12T12:00 --steps 1"],
         [Told("ada", "Loan 2: next instalment .* on 2060-08-15", "2 号贷款：下一期.*2060年8月15日")],
     ),
     (["coopd: localnet advance 2060-08-15T12:00 --steps 1"], [OWED]),
@@ -182,6 +183,10 @@ ROWS = (
 
 def type_step(net: LocalNet, step: str) -> None:
     who, _, line = step.partition(": ")
+    if line.endswith(" ALL"):  # Set-off would otherwise pay a loan from the current account.
+        with closing(RpcClient(net.state.nodes[0].url)) as client:
+            found = client.call("assets_balance", address=at(who), asset=1)["value"]
+        line = line.replace("ALL", f"{int(found['posted']) / 100:.2f}")
     if who != "coopd":
         type_as(net, who, *shlex.split(line))
         return

@@ -70,7 +70,7 @@ class Overseen(Village):
     """Members use the first node, and reports are made at the last."""
 
     def connect(self, proxy):
-        self.folder, self.proxy = self.home.parent, proxy
+        self.folder, self.proxy, self.spent = self.home.parent, proxy, {}
         self.wallet = Path(shutil.copytree(self.net.member_home, self.folder / "wallet"))
         self.type(f"connect {proxy}")
 
@@ -101,6 +101,8 @@ class Overseen(Village):
         if not approvers:
             self.do(who, "lending.decide", loan)
         self.type(f"--as {who} loan accept {loan}")
+        self.spent[who] = self.balance(who)  # Set-off would otherwise pay the instalments.
+        self.pay(who, "dan", self.spent[who])
 
 
 def live(village):
@@ -268,7 +270,11 @@ def test_programs_of_others_read_the_exports(village, language):
     village.type(f"--as lin export ofx {said} --out {village.folder / language}.ofx")
     command = [find_tool("ofxdump", "ofx"), village.folder / f"{language}.ofx"]
     dump = subprocess.run(command, capture_output=True, check=True).stdout.decode()
-    assert re.findall(r"Total money amount: (\S+)", dump) == ["600.00", "-6.00"]
+    assert re.findall(r"Total money amount: (\S+)", dump) == [
+        "600.00",
+        "-6.00",
+        f"-{village.spent['lin'] / 100:.2f}",
+    ]
     assert {"en": "loan 1 paid out", "zh": "发放 1 号贷款"}[language] in dump
 
 

@@ -704,7 +704,10 @@ def guarantee(
         return
     guarantees.show_request(loan)
     session.terminal.note(
-        tr("If a repayment is reversed, your savings can be locked again, up to 180 days after the payoff.")
+        tr(
+            "If a repayment is reversed, your savings can be locked again, up to 180 days after the payoff. "
+            "What the borrower has paid back to you with that money can be taken from your current account."
+        )
     )
     act_and_show([("security.offer_guarantee", [str(loan), str(account), amount])], dry_run=dry_run)
 

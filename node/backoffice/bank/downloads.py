@@ -1,6 +1,6 @@
 """Join the downloaded files of one account, which may overlap, into one set of entries."""
 
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 from typing import Final, NamedTuple
@@ -169,7 +169,7 @@ def _chain(statements: list[Run]) -> list[Run]:
 
     for one in sorted(distinct.values(), key=order):
         before = None if one.opening is None else by_closing.get(one.opening)
-        if before is not None and (before.last_day or 0) <= (one.first_day or 0):
+        if before is not None and _continues(before, one):
             del by_closing[one.opening]
             before.entries += one.entries
             before.closing, before.last_day = one.closing, one.last_day
@@ -178,6 +178,19 @@ def _chain(statements: list[Run]) -> list[Run]:
             runs.append(one)
             by_closing[one.closing] = one
     return sorted(runs, key=lambda run: run.last_day or 0)
+
+
+def _continues(before: Run, after: Run) -> bool:
+    """Return whether a statement follows another whose closing balance is its opening balance.
+
+    An account that is swept has the same balance before and after each day. A statement that repeats all
+    of the other's entries of their common day therefore overlaps it.
+    """
+    day = after.first_day or 0
+    if (before.last_day or 0) != day:
+        return (before.last_day or 0) < day
+    earlier, later = (Counter(one.amount for one in run.entries if one.day == day) for run in (before, after))
+    return not (earlier and sum(earlier.elements()) == 0 and earlier <= later)
 
 
 def _count_last_day(run: Run) -> int:

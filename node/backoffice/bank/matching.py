@@ -34,6 +34,7 @@ from protocol.vm.view import View
 TRANSIT_DAYS_MAX: Final = 7
 """An entry clears an item in transit that is at most so many days older."""
 _PAYOUT_LETTERS: Final = "PB"
+_NO_RECEIPT: Final = ("NONREF", "NOTPROVIDED")
 
 
 class Match(NamedTuple):
@@ -62,6 +63,7 @@ class Matcher:
         self.terms = get_linked(view, account).terms
         self.keys: set[bytes] = set()
         self._originals = defaultdict[tuple[Target, int], list[_Original]](list)
+        self._by_mark = defaultdict[tuple[str, str, int], list[tuple[Target, _Original]]](list)
         self._loaded: set[int] = set()
         self._employers: set[int] = set()
 
@@ -70,7 +72,10 @@ class Matcher:
         found = next(filter(None, (rule(self, piece) for rule in RULES)), UNMATCHED)
         self.keys.add(key)
         if not piece.is_reversal:
-            self._originals[found.target, piece.amount].append(_Original(piece.day, key))
+            original = _Original(piece.day, key)
+            self._originals[found.target, piece.amount].append(original)
+            for mark in _list_marks(piece, with_payer=found.target == SUSPENSE):
+                self._by_mark[*mark, piece.amount].append((found.target, original))
         return found
 
     def identify(self, piece: Piece) -> Target:
@@ -89,6 +94,21 @@ class Matcher:
             return None
         known.remove(newest := max(reversed(fitting), key=lambda one: one.day))
         return newest.key
+
+    def take_marked_original(self, reversal: Piece) -> tuple[Target, bytes] | None:
+        """Return the only earlier entry of this statement that has a reversal's bank reference or payer."""
+        for mark in _list_marks(reversal, with_payer=True):
+            fitting = [
+                (target, one)
+                for target, one in self._by_mark[*mark, -reversal.amount]
+                if one in self._originals[target, -reversal.amount]
+                and reversal.day - one.day <= REVERSAL_DAYS_MAX
+            ]
+            if len(fitting) == 1:
+                target, original = fitting[0]
+                self._originals[target, -reversal.amount].remove(original)
+                return target, original.key
+        return None
 
     def take_transit_item(self, piece: Piece) -> int | None:
         """Return the oldest item in transit that an entry clears, only once."""
@@ -140,6 +160,13 @@ class Matcher:
                 self._originals[item.target, item.amount].insert(0, _Original(item.day, item.key))
 
 
+def _list_marks(piece: Piece, *, with_payer: bool) -> list[tuple[str, str]]:
+    """List what a reversal may have in common with its original, besides a payment reference."""
+    marks = {"receipt": "" if piece.receipt.upper() in _NO_RECEIPT else piece.receipt}
+    marks |= {"account": piece.party_account, "party": piece.party} if with_payer else {}
+    return [(kind, _fold(text)) for kind, text in marks.items() if text.strip()]
+
+
 def list_open_items(view: View, asset: int, account_class: int) -> list[tuple[int, Item]]:
     """List the open items of class 1030, 1620 or 2180 with their numbers, oldest first."""
     numbers = [found[-1] for found in ITEMS.scan_index(view, OPEN_ITEMS, asset, account_class)]
@@ -156,9 +183,22 @@ def _match_reversal(matcher: Matcher, piece: Piece) -> Match | None:
             return Match(Target(TargetKind.REVERSAL, original=key), "reversal")
         return UNMATCHED
     target = matcher.identify(make_opposite(piece))
-    original = matcher.take_original(target, -piece.amount, piece.day)
+    if target != SUSPENSE:
+        return _reverse(target, matcher.take_original(target, -piece.amount, piece.day)) or UNMATCHED
+    # Entries that name nothing have no more in common than their amount, which is no evidence.
+    marked = matcher.take_marked_original(piece)
+    return (marked and _reverse(*marked)) or UNMATCHED
+
+
+def _match_return(matcher: Matcher, piece: Piece) -> Match | None:
+    """An unpaid cheque is often an ordinary debit with the amount and the payment reference of its credit."""
+    named = None if piece.is_charge else _match_reference(matcher, make_opposite(piece))
+    return named and _reverse(named.target, matcher.take_original(named.target, -piece.amount, piece.day))
+
+
+def _reverse(target: Target, original: bytes | None) -> Match | None:
     if original is None:
-        return UNMATCHED
+        return None
     return Match(Target(TargetKind.REVERSAL, target.number, target.kind, original), "reversal")
 
 
@@ -231,6 +271,7 @@ def _fold(text: str) -> str:
 RULES: Final[tuple[Callable[[Matcher, Piece], Match | None], ...]] = (
     _match_reversal,
     _match_payout,
+    _match_return,
     _match_reference,
     _match_transit,
     _match_payer,

@@ -1,6 +1,7 @@
 """An entry of a statement in the units of the chain, and the refusal of a statement."""
 
-from dataclasses import dataclass
+from collections import Counter
+from dataclasses import dataclass, replace
 from datetime import date
 from decimal import Decimal
 
@@ -84,4 +85,8 @@ def make_piece(entry: Entry, decimals: int) -> Piece:
             parts,
         )
 
-    return convert(entry, tuple([convert(part) for part in entry.parts if part.amount]))
+    parts = [part for part in entry.parts if part.amount]
+    quoted = Counter(one for part in parts for one in set(part.references))
+    # What only some of its parts quote says nothing about the whole.
+    references = tuple([one for one in entry.references if quoted[one] in (0, len(parts))])
+    return convert(replace(entry, references=references), tuple(map(convert, parts)))

@@ -214,20 +214,32 @@ def _read_entry(record: _Record) -> Entry:
     # A return names debtor and creditor as the original payment did.
     roles = ("Dbtr", "Cdtr") if amount > 0 else ("Cdtr", "Dbtr")
     details = [_read_detail(detail, roles if reversal else roles[:1]) for detail in record.details]
+    parts = _select_parts(record, details, amount)
+    references = [one for detail in details for one in detail.references]
     only = details[0] if len(details) == 1 else Part(amount)
+    if len(details) > 1 and not parts:
+        # The entry is posted whole, so it must not follow what only one of its payers says.
+        references = [
+            one for one in details[0].references if all(one in other.references for other in details)
+        ]
+        only = Part(amount, text="; ".join(filter(None, map(_describe_detail, record.details, details))))
     note = record.get("/AddtlNtryInf")
     own = find_references(note, *record.collect(_ENTRY_IDS))
     return Entry(
         day,
         amount,
-        tuple(dict.fromkeys([*(one for detail in details for one in detail.references), *own])),
+        tuple(dict.fromkeys([*references, *own])),
         reversal,
-        _select_parts(record, details, amount),
+        parts,
         record.get("/AcctSvcrRef") or None,
         only.party,
         only.party_account,
         " ".join(f"{only.text} {note}".split()),
     )
+
+
+def _describe_detail(record: _Record, detail: Part) -> str:
+    return " ".join(filter(None, (record.get(*_DETAIL_AMOUNTS), detail.party, detail.text)))
 
 
 def _read_detail(detail: _Record, roles: tuple[str, ...]) -> Part:

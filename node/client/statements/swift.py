@@ -27,6 +27,7 @@ _ENTRY: Final = mt940.tags.StatementGLS().re
 _ENTRY_CHARACTERS: Final = 1_000
 """So much of a line is matched. The standard allows 80, and the pattern needs memory for each character."""
 _BALANCE: Final = mt940.tags.OpeningBalance().re
+_RETURNED_ITEM: Final = "RTI"
 
 _FIELD: Final = re.compile(r"(?:\{[1-4]:.*?)?:(20)(?=:)|:([0-9]{2}[A-Z]?|NS)(?=:)")
 _KNOWN_TAGS: Final = ("13", "20", "21", "25", "28", "34", "60", "61", "62", "64", "65", "86", "90", "NS")
@@ -157,7 +158,7 @@ def _read_entry(field: _Field, notes: list[_Field]) -> Entry:
         day,
         _read_amount(field, found),
         find_references(after_amount, *field.lines[1:], *lines),
-        reversal=found["status"].upper().startswith("R"),
+        reversal=found["status"].upper().startswith("R") or (found["id"] or "")[1:].upper() == _RETURNED_ITEM,
         bank_ref=(found["bank_reference"] or "").strip() or None,
         party=party.strip() or None,
         party_account=account.strip() or None,

@@ -25,7 +25,7 @@ class Balances(NamedTuple):
 
 def settle_balances(sheet: Sheet, layout: Layout, contents: Contents) -> Balances:
     """Return the balances that follow from the running balance, or else those that the table states."""
-    lines = _put_in_order(sheet, layout, contents.lines)
+    lines = _drop_pending(_put_in_order(sheet, layout, contents.lines), contents.stated)
     opening, closing = _derive_opening(lines), _derive_closing(lines)
     problems = [
         compare_balance(name_row(sheet, at), stated, computed)
@@ -33,7 +33,7 @@ def settle_balances(sheet: Sheet, layout: Layout, contents: Contents) -> Balance
     ]
     running = {line.balance for line in lines} - {None}
     for one in contents.stated:
-        is_between = 0 < one.position < len(lines)
+        is_between = 0 < one.position < len(contents.lines)
         where = name_row(sheet, one.at)
         if one.label not in ("opening", "closing") or (is_between and (one.value in running or not running)):
             continue
@@ -47,6 +47,17 @@ def settle_balances(sheet: Sheet, layout: Layout, contents: Contents) -> Balance
         opening, closing = closing if opening is None else opening, opening if closing is None else closing
     problems += _check_totals(sheet, contents)
     return Balances(lines, opening, closing, next(filter(None, problems), None))
+
+
+def _drop_pending(lines: list[Line], stated: list[Stated]) -> list[Line]:
+    """Leave out the rows after the last running balance, unless a closing balance includes them.
+
+    Some banks list entries that they have not booked among the others, only without a balance.
+    """
+    end = max((at for at, line in enumerate(lines, 1) if line.balance is not None), default=len(lines))
+    closing = _derive_closing(lines)
+    is_covered = any(one.label == "closing" and one.value == closing for one in stated)
+    return lines if is_covered else lines[:end]
 
 
 def _put_in_order(sheet: Sheet, layout: Layout, lines: list[Line]) -> list[Line]:

@@ -87,7 +87,8 @@ class _Table:
             self._sign_debits([line for line in moved if line.column == "debit"])
         lines, opening, closing, mismatch = settle_balances(sheet, layout, contents)
         entries = tuple(self._make_entry(line) for line in lines if line.amount)
-        statement = Statement(self._find_account(contents), None, opening, closing, entries, contents.skipped)
+        skipped = contents.skipped + len(moved) - len(entries)
+        statement = Statement(self._find_account(contents), None, opening, closing, entries, skipped)
         self._findings.add(statement, self._find_currencies(contents), mismatch)
 
     def _get(self, line: Line, name: str) -> str:

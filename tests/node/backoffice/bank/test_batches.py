@@ -100,7 +100,72 @@ def test_a_reversal_takes_back_one_original_of_its_amount_and_reference(bank):
 def test_a_reversal_without_a_reference_debits_no_member(bank):
     entries, before = [bank.entry(1, 10, A), bank.entry(1, 7)], balances(bank.coop)
     bank.post(bank.file(*entries, bank.entry(2, -10, reversal=True), bank.entry(2, -7, reversal=True)))
-    assert (gains(bank.coop, before), total(bank.coop, 1620), total(bank.coop, 2180)) == ([10, 0], 10_00, 0)
+    assert (gains(bank.coop, before), total(bank.coop, 1620), total(bank.coop, 2180)) == (
+        [10, 0],
+        17_00,
+        7_00,
+    )
+
+
+@pytest.mark.parametrize(
+    ("evidence", "gain", "unidentified", "unexplained"),
+    [
+        ({"bank_ref": "B1001"}, 0, 500_00, 0),
+        ({"bank_ref": "B1002"}, 500, 0, 0),
+        ({"party": "A stranger"}, 500, 0, 0),
+        ({"party": "Ada"}, 500, 500_00, 500_00),
+        ({"bank_ref": "NONREF"}, 500, 500_00, 500_00),
+    ],
+)
+def test_a_reversal_without_a_payment_reference_is_matched_only_on_evidence(
+    bank, evidence, gain, unidentified, unexplained
+):
+    coop, before = bank.coop, balances(bank.coop)
+    own = bank.entry(1, 500, A, bank_ref="B1001", party="Ada")
+    other = bank.entry(2, 500, bank_ref="B1002", party="A stranger")
+    bank.post(bank.file(own, other, bank.entry(3, -500, reversal=True, **evidence)))
+    assert (gains(coop, before), total(coop, 2180), total(coop, 1620)) == (
+        [gain, 0],
+        unidentified,
+        unexplained,
+    )
+
+
+def test_a_bank_reference_that_two_payments_share_is_no_evidence(bank):
+    paid = [bank.entry(1, 500, one, bank_ref="BATCH7") for one in (A, B)]
+    assert bank.post(bank.file(*paid, bank.entry(2, -500, reversal=True, bank_ref="BATCH7")))[-1] == "none"
+
+
+def test_a_debit_with_the_amount_and_reference_of_an_earlier_credit_takes_it_back_once(bank):
+    cheque, before = bank.entry(1, 900, A), balances(bank.coop)
+    bank.post(bank.file(cheque))
+    unpaid = bank.entry(3, -900, A)
+    rules = bank.post(bank.file(unpaid, unpaid, bank.entry(3, -35, A), before=[cheque]))
+    assert (rules, gains(bank.coop, before)) == (["reversal", "none", "none"], [0, 0])
+
+
+def test_an_entry_that_cannot_be_split_does_not_follow_the_reference_of_one_part(bank):
+    mixed = bank.entry(1, 5_095, A, parts=[(100, A), (5_000,), (-5,)])
+    shared = bank.entry(2, 95, B, parts=[(100, B), (-5, B)])
+    before = balances(bank.coop)
+    assert bank.post(bank.file(mixed, shared)) == ["none", "reference"]
+    assert (gains(bank.coop, before), total(bank.coop, 2180)) == ([0, 95], 5_095_00)
+
+
+@pytest.mark.parametrize("later", [[], [(2, 50, A), (2, -50)]])
+def test_overlapping_downloads_of_a_swept_account_credit_each_payment_once(bank, later):
+    days = [
+        [bank.entry(day, amount, named), bank.entry(day, -amount)]
+        for day, amount, named in ((1, 100, A), (2, 700, B), (3, 300, A))
+    ]
+    first, second = (
+        bank.file(*days[0], *days[1]),
+        bank.file(*days[1], *[bank.entry(*one) for one in later], *days[2]),
+    )
+    before = balances(bank.coop)
+    assert bank.build(second, first).statement == bank.build(first, second).statement
+    bank.post(first, second)
+    assert gains(bank.coop, before) == [450 if later else 400, 700]
 
 
 def test_the_parts_of_an_entry_are_matched_each_and_may_come_from_a_notification(bank):

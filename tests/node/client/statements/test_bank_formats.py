@@ -6,6 +6,7 @@ from datetime import date
 import pytest
 
 from tests.node.client.statements.written import (
+    REFERENCE,
     camt_balance,
     camt_document,
     camt_entry,
@@ -58,7 +59,26 @@ def test_camt_details_are_parts_only_if_they_add_up():
         camt_document(camt_entry("7", "DBIT", batch) + camt_entry("8", "DBIT", batch))
     ).entries
     assert [(part.amount, part.references) for part in whole.parts] == [(-3, ("RF60P0000002",)), (-4, ())]
-    assert (other.parts, other.references) == ((), ("RF60P0000002",))
+    assert (other.parts, other.references) == ((), ())
+
+
+def test_a_camt_entry_whose_details_do_not_add_up_has_only_their_common_references():
+    def paid(amount, text):
+        return f'<Amt Ccy="EUR">{amount}</Amt><RmtInf><Ustrd>{text}</Ustrd></RmtInf>'
+
+    mixed = camt_entry(
+        "2095", inside=details(paid("100.00", REFERENCE), paid("2000.00", "Savings of member 2"))
+    )
+    shared = camt_entry("195", inside=details(paid("100.00", REFERENCE), paid("100.00", REFERENCE)))
+    first, second = read_one(camt_document(mixed + shared)).entries
+    assert (first.references, first.parts, second.references) == ((), (), (REFERENCE,))
+    assert first.text == f"100.00 {REFERENCE}; 2000.00 Savings of member 2"
+
+
+def test_an_mt940_item_that_is_returned_unpaid_is_a_reversal():
+    entries = ":61:2703130313D5,NRTINONREF\n:61:2703130313D4,NCHKNONREF\n"
+    text = f":20:1\n:25:1\n:60F:C270312EUR9,\n{entries}:62F:C270313EUR0,\n"
+    assert [one.reversal for one in read_one(text).entries] == [True, False]
 
 
 def test_camt_gives_the_payer_and_the_text():

@@ -57,7 +57,8 @@ def test_a_changed_byte_never_changes_an_amount_between_two_balances_silently(ki
         found = read(data[:at] + b'7x,"\n'[at % 5 :][:1] + data[at + 1 :])
         if not found.problems:
             amounts = [entry.amount for one in found.statements for entry in one.entries]
-            assert len(amounts) == 3 and middle in amounts, data[max(at - 30, 0) : at + 1]
+            pending = sum(one.skipped for one in found.statements)  # the last row, if it has lost its balance
+            assert len(amounts) + pending == 3 and middle in amounts, data[max(at - 30, 0) : at + 1]
 
 
 @pytest.mark.parametrize("kind", ["camt.053", "mt940", "ofx"])

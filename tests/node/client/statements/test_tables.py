@@ -119,6 +119,15 @@ def test_the_running_balance_decides_the_order_within_a_day():
     assert read_one(there_and_back).closing == 0
 
 
+@pytest.mark.parametrize("step", [1, -1])
+def test_rows_after_the_last_running_balance_are_pending_unless_a_closing_balance_covers_them(step):
+    rows = ["2027-03-16,Transfer,100.00,", "2027-03-16,Transfer,50.00,150.00", "2027-03-17,Cheque,900.00,"]
+    table = "\n".join(["Date,Description,Amount,Balance", *rows[::step], ""])
+    pending, covered = read_one(table), read_one(table + ",Closing balance,,1050.00\n")
+    assert ([one.amount for one in pending.entries], pending.closing, pending.skipped) == ([100, 50], 150, 1)
+    assert (len(covered.entries), covered.closing, covered.skipped) == (3, 1050, 0)
+
+
 def test_text_continues_in_the_next_row():
     statement = read_one(f"Account Number,0042\n{HEAD}{FIRST},for RF72M0\n,000014\n{SECOND}Thank you\n")
     found = [(entry.text, entry.references) for entry in statement.entries]

@@ -66,6 +66,8 @@ def collect_due(ctx: Context, number: int, since: int) -> None:
     with _keeping_visit(ctx, number):
         for day in dict.fromkeys([max(one, since, stored.as_of) for one in days if one < today + is_ordered]):
             left -= _pay(ctx, number, day, left, is_ordered=is_ordered)
+            if book.deductions:  # Paying a deducted instalment uncovers the interest on its delay.
+                left -= _pay(ctx, number, day, left, is_ordered=is_ordered)
 
 
 def _pay(ctx: Context, number: int, day: int, at_most: int, *, is_ordered: bool) -> int:

@@ -71,7 +71,7 @@ def catch_up(ctx: Context, member: int, asset: int, kept: int, value_day: int) -
             attempt(ctx, partial(_collect_claim, ctx, step, left, value_day))
         elif attempt(ctx, partial(_collect_arrears, ctx, step, left)):
             # Later instalments are unpaid again if this has undone the enforcement that paid them.
-            again = [one for one in _list_missed_arrears(ctx, step.loan, value_day) if one > step]
+            again = [one for one in _list_missed_arrears(ctx, step.loan, value_day) if one >= step]
             missed = [one for one in missed if (one.rank, one.loan) != (_ARREARS, step.loan)] + again
 
 

@@ -103,6 +103,16 @@ def test_a_late_employer_costs_the_borrower_and_her_guarantor_nothing(terms):
     assert not list_deductions(View(coop.state), LOAN)
 
 
+def test_money_in_the_current_account_prevents_the_penalty_on_the_instalment_after_a_deducted_one():
+    """Paying the older instalment uncovers the daily interest that the delay has added to the newer one."""
+    coop = lend(penalty="100", daily_interest=True)
+    deduct(coop, 7)
+    import_rows(coop, [row(coop, 1_000_00, Target(TargetKind.LOAN, LOAN))])
+    import_rows(coop, [row(coop, 20_000_00, to_member(coop, coop.ada))])
+    go_to(coop, "2026-09-05")
+    assert standing(coop)[1] == 0
+
+
 def test_a_schedule_that_is_approved_after_the_grace_cancels_the_penalty():
     coop = lend()
     ask(coop, 7)

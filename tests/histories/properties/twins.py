@@ -8,8 +8,8 @@ from collections import defaultdict
 from functools import partial
 
 from protocol.contracts.ledger.chart import Chart
-from protocol.contracts.lending.payments import PAYMENTS, Source
-from protocol.contracts.lending.records import EVENTS, EntryKind
+from protocol.contracts.lending.payments import PAYMENTS, Source, get_entry
+from protocol.contracts.lending.records import EntryKind
 from tests.histories.properties.office import CHANNELS, YEAR_END, Office, Payment
 from tests.histories.world import Finding
 from tests.protocol.contracts.bank.banked import total
@@ -19,7 +19,13 @@ LAST_PAYMENT, LAST_DAY = YEAR_END + 15, YEAR_END + 55
 LIEN = "the lien of the day of posting decided whether money went into savings or shares"
 CALL = "security would have been called on another day"
 SET_OFF = "other money took the place of the reversed payment on another day"
-AFTER_A_CALL = ("savings before tax", "guarantor's loss", "guarantee")
+AFTER_A_CALL = (
+    "savings before tax",
+    "guarantor's loss",
+    "guarantee",
+    Chart.FREE_BALANCE,
+    "savings of the year",
+)
 
 
 def draw_payments(random, first_day, count=5):
@@ -52,14 +58,17 @@ class Twin(Office):
     def play(self, payments, extra, lag=0, reversed_after=None):
         """Enter the payments some days late. The extra one is never made, or is reversed after some days.
 
-        An employer reports its deduction on the pay day, whatever becomes of its money.
+        An employer reports its deduction on the pay day, whatever becomes of its money. The bookkeeper posts
+        the earlier payments before she makes its list.
         """
         steps = defaultdict(list)
-        for payment in (*payments, extra):
-            if payment.channel == "payroll":
-                steps[payment.day].append(partial(self.deduct, payment))
+        deducted = [one for one in (*payments, extra) if one.channel == "payroll"]
         for payment in sorted(payments):
-            steps[payment.day + lag].append(partial(self.enter, payment))
+            day = min([payment.day + lag, *[one.day for one in deducted if one.day > payment.day]])
+            steps[day].append(partial(self.enter, payment))
+        for payment in deducted:
+            earlier = [one for one in steps[payment.day] if one.args != (payment,)]
+            steps[payment.day].insert(len(earlier), partial(self.deduct, payment))
         if reversed_after is not None:
             # A receipt can be reversed for only seven days.
             after = min(reversed_after, 7) if extra.channel == "counter" else reversed_after
@@ -101,19 +110,22 @@ class Twin(Office):
         )
 
     def reverse(self, payment):
+        had_money, was_repaid = self.current, not self.state.payoff
         super().reverse(payment)
-        # Other money is set off tonight, or it has covered the reversal and a set-off stands in its name.
-        stands = any(day >= payment.day for day in self._list_set_offs())
-        self.has_other_money = bool(self.current and (self.state.due or stands))
+        # Other money is set off tonight, has covered a set-off's reversal, or would have repaid the loan.
+        has_covered = had_money and any(day >= payment.day for day in self._list_set_offs())
+        is_wanted = self.state.due or (was_repaid and self.state.payoff)
+        self.has_other_money = bool(has_covered or (self.current and is_wanted))
+
+    def _list_paid_by(self, source):
+        events = [
+            PAYMENTS.parts(key)[1] for key, one in PAYMENTS.scan(self.view, self.loan) if one.source == source
+        ]
+        entries = [get_entry(self.view, self.loan, event) for event in events]
+        return [entry for entry in entries if not entry.is_reversed]
 
     def _list_set_offs(self):
-        payments = (
-            (EVENTS.get(self.view, EVENTS.key(*PAYMENTS.parts(key))), one)
-            for key, one in PAYMENTS.scan(self.view, self.loan)
-        )
-        return [
-            entry.day for entry, one in payments if one.source == Source.SET_OFF and not entry.is_reversed
-        ]
+        return [entry.day for entry in self._list_paid_by(Source.SET_OFF)]
 
     def _list_called(self):
         """List the days on which collection took security, or an advance. Ada never asks for a refund."""
@@ -127,9 +139,8 @@ class Twin(Office):
     def sum_called(self):
         return sum(one.amount for one in self.list_events() if one.kind == EntryKind.TAKEN_FROM_SECURITY)
 
-    def count_uncredited(self):
-        """Return the interest that was not yet in Ada's savings when they were called, if they were."""
-        return self.coop.ask("savings", "account", self.savings).interest if self.list_calls() else 0
+    def sum_called_savings(self):
+        return sum(entry.amount for entry in self._list_paid_by(Source.SAVINGS))
 
     def read_positions(self):
         coop, loan = self.coop, self.state
@@ -160,9 +171,10 @@ def compare(right, other, finding, with_year):
         one.read_positions() | (one.read_open_year() if with_year else {}) for one in (right, other)
     )
     # A correction earns no interest on interest, which a set-off of the savings passes on to the loan.
-    slack = 2 + max(total(one.coop, Chart.INTEREST_COST) for one in (right, other)) // 100
+    interest = max(total(one.coop, Chart.INTEREST_COST) for one in (right, other))
+    slack = 2 + interest // 100
     # Missed interest is credited a period later, so a call finds that much less in her savings.
-    unreached = abs(other.count_uncredited() - right.count_uncredited())
+    unreached = min(abs(other.sum_called_savings() - right.sum_called_savings()), interest)
     differences = {
         key: more
         for key in first | second

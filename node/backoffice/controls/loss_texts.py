@@ -53,7 +53,7 @@ STAKE_TEXTS: Final[dict[RiskKind, Message]] = {
     "undone_deposits": _("the real deposits that they reverse or refund, until a member shows the receipt"),
     "undone_repayments": _("with a loan officer, the recent repayments that they reverse and so lend again"),
     "undone_transfers": _("the transfers at the counter that they reverse, until a payee objects"),
-    "false_dates": _("the interest, penalties and dividends that are gained or saved by false value dates"),
+    "false_dates": _("the interest, penalties and dividends that are gained or saved by wrong value dates"),
     "scores": _("automatic loans that a higher score allows"),
     "valuations": _("the loans that overvalued collateral secures"),
     "identities": _("the transfers and accounts of those whose records they falsify"),

@@ -63,8 +63,8 @@ def test_the_founding_and_the_running_sacco_show_the_same_figures():
 def test_the_rows_name_what_no_sum_counts():
     texts = read_texts(open_office())
     dating = {"connector", "books", "teller_witness", "directors", "other_pair"}
-    assert dating <= {group for group, text in texts.items() if "false value dates" in text}
-    assert not any("false value dates" in texts[group] for group in ("approver", "teller", "custodian"))
+    assert dating <= {group for group, text in texts.items() if "wrong value dates" in text}
+    assert not any("wrong value dates" in texts[group] for group in ("approver", "teller", "custodian"))
     assert [group for group, text in texts.items() if "transfers at the counter" in text] == [
         "teller_witness"
     ]

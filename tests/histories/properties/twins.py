@@ -74,7 +74,8 @@ class Twin(Office):
             after = min(reversed_after, 7) if extra.channel == "counter" else reversed_after
             steps[extra.day].append(partial(self.enter, extra))
             steps[extra.day + after].append(partial(self.reverse, extra))
-        for day in sorted({*steps, LAST_DAY}):
+        # Looking every 20 days tells a call from the review that follows it after 30.
+        for day in sorted({*steps, *range(LAST_DAY, self.first_day, -20)}):
             self.go_to(day)
             self.check_recourse()
             for step in steps[day]:

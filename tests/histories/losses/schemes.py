@@ -347,12 +347,11 @@ def book_or_pay(history):
     booking = history.call(
         "treasury.book", by=requester, asset=1, debit=debit, credit=credit, amount=amount, year=0
     )
-    payment = history.call(
-        "treasury.request", by=history.payee(), line=1, payee=history.payee(), amount=amount
-    )
+    friend = history.pick(*history.friends)  # An officer could neither ask nor be paid, and still approve.
+    payment = history.call("treasury.request", by=friend, line=1, payee=friend, amount=amount)
     for officer in history.team:
-        history.call("treasury.approve_booking", by=officer, booking=booking or 0)
         history.call("treasury.approve", by=officer, payment=payment or 0)
+        history.call("treasury.approve_booking", by=officer, booking=booking or 0)
 
 
 def date_a_voucher(history):

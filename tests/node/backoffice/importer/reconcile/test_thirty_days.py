@@ -178,7 +178,7 @@ def work(both, day):
         case 8:  # entered for the wrong member: no total shows it
             old.shares["M-0001"] += 1
             old.cash += 50_000
-            both.enter(2, 50_000, "shares.buy 1 1")
+            both.take_cash(2, 50_000, "--shares 500")  # Unnamed cash would pay the coming instalment.
         case 9:
             old.shares.update({"M-0001": 5, "M-0002": 6})
         case 11 | 12:  # a newcomer in the old system alone, who is struck out again

@@ -27,7 +27,7 @@ from tests.node.backoffice.surplus.year_chain import ASSET, confirm
 
 
 @pytest.mark.slow
-def test_balances_count_from_the_day_on_which_they_came_in(tmp_path: Path) -> None:
+def test_opening_balances_count_for_the_whole_year(tmp_path: Path) -> None:
     line = Line("Dividend", Measure(Source.SHARES, 1, Sample.DAILY), rate_ppm=10_000)
     with moved_chain(tmp_path) as chain:
         chain.operators = [Operator("lakeside", SecretKey(b"n" * 32), SecretKey(b"c" * 32))]
@@ -42,7 +42,7 @@ def test_balances_count_from_the_day_on_which_they_came_in(tmp_path: Path) -> No
             plan = PLANS.get(View(state), PLANS.key(1))
     assert (plan.state, plan.summary.sums[0].points) == (
         PlanState.CONFIRMED,
-        31 * read_expected()["totals"]["shares"],
+        365 * read_expected()["totals"]["shares"],
     )
 
 

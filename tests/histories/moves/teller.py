@@ -1,6 +1,6 @@
 """Split deposits, pending cash, reversals and write-offs; no cash is lost, nothing corrected twice."""
 
-from collections import Counter
+from collections import Counter, defaultdict
 
 from protocol import codec
 from protocol.contracts.allocation import Target
@@ -86,8 +86,17 @@ def check_no_correction_is_applied_twice(world):
         for kind in (Reversed, CashRefunded)
         for one in kind.find_all(events)
     ]
-    payments = [(one.loan, one.event) for one in lending.Reversed.find_all(events)]
-    assert len(set(undone)) == len(undone) and len(set(payments)) == len(payments)
+    assert len(set(undone)) == len(undone)
+    paid, parts = (
+        {(one.loan, one.event): one.amount for one in lending.Repaid.find_all(events)},
+        defaultdict(list),
+    )
+    for one in lending.Reversed.find_all(events):
+        parts[one.loan, one.event].append(one.amount)
+    # Reversals that follow money through the current account may each take a part of one payment.
+    assert all(len(amounts) == 1 or sum(amounts) <= paid[payment] for payment, amounts in parts.items()), (
+        parts
+    )
     expected = Counter()
     for (teller, asset, _), row in _list_deposits(world):
         if row.state in _UNDONE.values():

@@ -7,6 +7,7 @@ the sum as it stood after that block. Whatever was done while the review waited 
 from typing import Annotated, Final
 
 from protocol.contracts.acts import Act, Control, DutyKind
+from protocol.contracts.assets.records import ASSETS
 from protocol.contracts.controls.errors import ApprovalError
 from protocol.contracts.controls.events import Reviewed
 from protocol.contracts.controls.officers import Officers
@@ -45,8 +46,14 @@ def get_last_review(view: View) -> Review:
 
 
 def count_act(ctx: Context, maker: Address, act: Act, step: int) -> None:
-    """Add an act to the sum of its duty at its step and all higher ones, and list it for the review."""
+    """Add an act to the sum of its duty at its step and all higher ones, and list it for the review.
+
+    Raises:
+        CallFailed: ASSET if its currency does not exist, since no review would list it.
+    """
     view, block = ctx.view, ctx.environment
+    if act.asset and ASSETS.peek(view, ASSETS.key(act.asset)) is None:
+        fail(Code.ASSET, "assets.unknown", None, act.asset)
     before = get_sum(view, act.duty, act.asset)
     SUMS.put(view, SUMS.key(act.duty, act.asset), before.add(act.amount, step, block.time))
     key = COUNTED_ACTS.key(act.duty, act.asset, block.height, ACT_COUNTER.count_up(view, "acts"))

@@ -3,6 +3,7 @@
 import pytest
 
 from protocol.contracts.controls.errors import ControlsError
+from protocol.contracts.ledger.accounts import TOTAL
 from protocol.contracts.treasury.account_names import list_names
 from protocol.contracts.treasury.errors import BookkeepingError, TreasuryError
 from protocol.contracts.treasury.years import find_year_end
@@ -45,6 +46,15 @@ def test_the_board_adds_and_renames_accounts():
     assert coop.send(coop.directors[0], name(0, "Salaries")).code == BookkeepingError.NAME_TAKEN
     for wrong in (name(0, " "), name(0, "Advance to the chair", 1610), name(0, "Closed", 5990)):
         assert coop.send(coop.directors[0], wrong).code == BookkeepingError.ACCOUNT_NAME
+
+
+def test_a_voucher_in_a_currency_that_does_not_exist_is_not_posted():
+    coop = open_office()
+    number = coop.do(
+        coop.bookkeeper, c("treasury.book_dated", 7, EXPENSE, PAYABLES, 4_000_00, DOC, coop.today)
+    )
+    coop.send(coop.treasurers[0], c("treasury.approve_booking", number))
+    assert TOTAL.get(View(coop.state), TOTAL.key(7, 5020)) is None
 
 
 def test_decembers_voucher_counts_for_its_year_when_it_is_approved_in_january():

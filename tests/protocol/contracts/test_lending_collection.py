@@ -1,5 +1,7 @@
 """Collection and security: each corrected rule beside what version 1 makes of the same history."""
 
+from collections.abc import Iterator
+from contextlib import contextmanager
 from typing import Any
 
 import pytest
@@ -37,15 +39,23 @@ def open_bank(version: int, **changes: Any) -> Strict:
     return Strict(versions=choose_versions(version), **changes)
 
 
-def go_late(bank: Strict, days: int) -> None:
-    """Leap to noon of the day on which the first row of loan 1 is so late.
-
-    Alice's current account is empty meanwhile, so that collection gets as far as her savings and security.
-    """
+@contextmanager
+def without_money(bank: Strict) -> Iterator[None]:
+    """Empty Alice's current account, so that collection gets as far as her savings and security."""
     money = bank.free(ALICE)
     bank.gov(ledger.leg(free_balance(ALICE), free_balance(CAROL), money, 0, 1, b""))
-    bank.run(seconds=(bank.rows_of(1)[0].due_day + days) * DAY + DAY // 2 - bank.time)
+    yield
     bank.gov(ledger.leg(free_balance(CAROL), free_balance(ALICE), money, 0, 1, b""))
+
+
+def leap(bank: Strict, days: int) -> None:
+    """Leap to noon of the day on which the first row of loan 1 is so late."""
+    bank.run(seconds=(bank.rows_of(1)[0].due_day + days) * DAY + DAY // 2 - bank.time)
+
+
+def go_late(bank: Strict, days: int) -> None:
+    with without_money(bank):
+        leap(bank, days)
 
 
 @pytest.mark.parametrize("version", [1, NEWEST])
@@ -121,10 +131,11 @@ def test_a_sale_keeps_only_what_is_still_due(version: int, expected: int) -> Non
 def test_a_replaced_guarantor_gets_back_what_he_paid(version: int, expected: int) -> None:
     bank = open_bank(version)
     bank.borrow_with((BOB, 60_000))
-    go_late(bank, 35)
-    bank.do(CAROL, offer(CAROL, bank.savings[CAROL], 60_000, 1))
-    bank.do(BOB, security.substitute(BOB, loan=1, by=bank.numbers[CAROL]))
-    go_late(bank, 200)
+    with without_money(bank):  # Once Bob has paid, the lien would hold whatever came back to Alice.
+        leap(bank, 35)
+        bank.do(CAROL, offer(CAROL, bank.savings[CAROL], 60_000, 1))
+        bank.do(BOB, security.substitute(BOB, loan=1, by=bank.numbers[CAROL]))
+        leap(bank, 200)
     assert bank.saved(BOB) == 200_000 - 16_324
     assert [STOOD.parts(key) for key, _ in STOOD.scan(View(bank.state), bank.numbers[BOB])] == []
     free = bank.free(BOB)

@@ -127,11 +127,11 @@ def test_a_mistaken_deposit_is_not_kept_by_putting_it_on_hold(coop, member):
 
 
 def test_a_frozen_account_repays_the_claim_once_it_is_open_again(coop, member):
+    coop.elect("compliance", [coop.members[25]])
     number, _ = take(coop, member, 100_00)
-    coop.checked(coop.registrar, c("members.report_death", coop.number[member], DOC))
+    coop.do(coop.members[25], c("assets.freeze", member, 1, DOC, coop.time + DAY))
     reverse(coop, number)
     coop.wait(DAY)
-    coop.do(member, c("members.refute_death", member))
     assert_refused(coop, member, pay_away(coop, member, 1), LienError.UNDER_LIEN)
     coop.wait(DAY)
     assert (current(coop, member), owed(coop, member)) == (0, 0)

@@ -10,6 +10,7 @@ from protocol.contracts.charging.owed import sum_owed
 from protocol.contracts.controls.errors import ControlsError
 from protocol.contracts.ledger.accounts import account_key
 from protocol.contracts.ledger.chart import Chart, PostingCode
+from protocol.contracts.lending.outside_payments import CreditDays
 from protocol.contracts.lending.records import BACKDATE_DAYS_MAX, LoanStatus
 from protocol.contracts.members.errors import MembersError
 from protocol.contracts.savings.exits import compute_budget
@@ -200,9 +201,8 @@ def test_a_payment_counts_from_its_value_day_and_is_reversed_whole(coop, member,
     assert late > due and [(move.target, move.amount) for move in moves] == [(LOAN, due)]
     assert (book_of(coop, loan).count_due(), book_of(coop, loan).row(0).paid_day) == (0, day)
     ctx, source = open_context(coop), account_key(coop.till.address, Chart.CASH, 1)
-    assert (
-        reverse_allocation(ctx, member.address, moves, due, source, PostingCode.CASH_REVERSED, b"", day) == 0
-    )
+    code, days = PostingCode.CASH_REVERSED, CreditDays(day, coop.today)
+    assert reverse_allocation(ctx, member.address, moves, due, source, code, b"", days) == 0
     coop.state.apply(ctx.view.collect_writes())
     assert (book_of(coop, loan).count_due(), current(coop, member)) == (late, before - due)
 

@@ -154,9 +154,17 @@ def test_savings_are_taken_back_only_as_far_as_they_are_not_locked(coop):
     assert (saved(coop, account), owed(coop, member)) == (1_400_00, 400_00)
 
 
-def test_a_frozen_account_owes_all_of_a_reversal(coop, member):
+def test_a_death_does_not_stop_a_reversal(coop, member):
     number, _ = take(coop, member, 100_00)
     coop.checked(coop.registrar, c("members.report_death", coop.number[member], DOC))
+    reverse(coop, number)
+    assert (current(coop, member), owed(coop, member), till(coop)) == (0, 0, 0)
+
+
+def test_a_frozen_account_owes_all_of_a_reversal(coop, member):
+    coop.elect("compliance", [coop.members[25]])
+    number, _ = take(coop, member, 100_00)
+    coop.do(coop.members[25], c("assets.freeze", member, 1, DOC, coop.time + DAY))
     reverse(coop, number)
     assert (current(coop, member), owed(coop, member), till(coop)) == (100_00, 100_00, 0)
 

@@ -113,6 +113,16 @@ def test_money_in_the_current_account_prevents_the_penalty_on_the_instalment_aft
     assert standing(coop)[1] == 0
 
 
+@pytest.mark.parametrize(("start", "penalty"), [("2026-06-25", 0), ("2026-06-24", 100_00)])
+@pytest.mark.parametrize("paid", ["2026-07-28", "2026-08-10"])
+def test_the_flat_penalty_goes_by_the_pay_day_whenever_the_employer_pays(start, penalty, paid):
+    coop = lend("disbursement", start, penalty="100")
+    deduct(coop, 7)
+    go_to(coop, paid)
+    pay(coop, 11_200_00)
+    assert standing(coop)[1] // 100_00 * 100_00 == penalty  # besides some days' penalty interest
+
+
 def test_a_schedule_that_is_approved_after_the_grace_cancels_the_penalty():
     coop = lend()
     ask(coop, 7)

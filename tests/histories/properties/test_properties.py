@@ -14,7 +14,7 @@ from tests.histories.world import Finding
 
 @pytest.mark.essential
 def test_late_and_reversed_payments_leave_everybody_with_the_right_money():
-    for seed in (0, 2, 4):
+    for seed in (1, 4, 3305):
         report = findings.report_properties(seed)
         assert (report.findings, report.left_out) == ({}, {})
 

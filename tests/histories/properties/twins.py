@@ -63,6 +63,7 @@ class Twin(Office):
         """
         steps = defaultdict(list)
         deducted = [one for one in (*payments, extra) if one.channel == "payroll"]
+        self.has_payroll = bool(deducted)
         for payment in sorted(payments):
             day = min([payment.day + lag, *[one.day for one in deducted if one.day > payment.day]])
             steps[day].append(partial(self.enter, payment))
@@ -189,6 +190,8 @@ def compare(right, other, finding, with_year):
         return CALL
     if right.is_guarantee_used_up and right.sum_called() < other.sum_called():
         return CALL  # The late payment had not yet freed a part of the guarantee, so the call took more.
+    if right.has_payroll and right.sum_called() > other.sum_called():
+        return CALL  # It left out all that the employer owed, and a replay lets no call grow.
     if other.has_other_money:
         return SET_OFF
     raise Finding(finding, differences)

@@ -104,6 +104,10 @@ class Statement:
         skipped: how many entries are pending or have failed.
         balanced: False if any balance or total disagrees with the entries; None without both balances.
         closing_day: the day of the closing balance, if the file states it.
+        first_day: the first day of the period that the file states. It is never derived from the entries.
+        last_day: the last day of that period.
+        number: the bank's running number of the statement, which its pages share.
+        page: the number of the page, where the format divides a statement.
     """
 
     account: str | None = None
@@ -114,6 +118,10 @@ class Statement:
     skipped: int = 0
     balanced: bool | None = None
     closing_day: date | None = None
+    first_day: date | None = None
+    last_day: date | None = None
+    number: int | None = None
+    page: int | None = None
 
     @property
     def credits(self) -> Decimal:

@@ -86,7 +86,8 @@ def _check_xml(ledger: Ledger, number: int, text: str) -> Order:
         element = document.find(f".//{{*}}{tag}")
         return "" if element is None else "".join([one.text or "" for one in element.iter()]).strip()
 
-    payer = Payer(read("Dbtr"), read("DbtrAcct"), read("DbtrAgt").removeprefix("NOTPROVIDED"))
+    bank = read("DbtrAgt").removeprefix("NOTPROVIDED")
+    payer = Payer(read("Dbtr/{*}Nm"), read("DbtrAcct"), bank, read("TwnNm"), read("Ctry"))
     order = make_order(ledger, number, payer)
     own = ET.fromstring(write_pain001(order, "03" if ".001.03}" in document.tag else "09"))
     reference = order.reference

@@ -5,11 +5,15 @@ It holds no clock and no random value, so the same batch always gives the same b
 
 from dataclasses import dataclass
 from datetime import datetime
+from typing import Final
 
 from node.client.destinations import Destination
 from node.common.i18n.message import Message, _
 from node.common.journal.model import Asset
 from node.common.parsing import BadInput
+
+TOWN_CHARS_MAX: Final = 35
+"""The longest name of a town that a credit transfer carries."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -28,11 +32,14 @@ class Payer:
     Attributes:
         number: empty if it was not given.
         bank: a BIC or a national bank code; empty if it was not given.
+        town, country: the co-op's address, which a SEPA transfer needs outside the EEA; or empty.
     """
 
     name: str
     number: str = ""
     bank: str = ""
+    town: str = ""
+    country: str = ""
 
 
 @dataclass(frozen=True, slots=True)

@@ -10,12 +10,13 @@ comes back with a return.
 import xml.etree.ElementTree as ET
 from typing import Final, Literal, TypeAlias
 
-from node.backoffice.payouts.orders import Order, Transfer, refuse_file
+from node.backoffice.payouts.orders import TOWN_CHARS_MAX, Order, Transfer, refuse_file
+from node.backoffice.payouts.schemes import is_in_eea, is_sepa, spell_for_sepa
 from node.client.account_numbers import is_bic, is_iban
 from node.client.destinations import HOLDER_CHARS_MAX
 from node.client.exports.bank_xml import ISO_DECIMALS, add, clean_text
 from node.client.exports.camt053 import DIGITS_MAX
-from node.common.i18n.message import _
+from node.common.i18n.message import Message, _
 from node.common.journal.model import Asset, format_amount
 
 Version: TypeAlias = Literal["09", "03"]
@@ -30,7 +31,9 @@ def write_pain001(order: Order, version: Version) -> bytes:
         BadInput: the order lacks the co-op's account number, or has what the format cannot express.
     """
     _check_order(order)
-    name = clean_text(order.payer.name, HOLDER_CHARS_MAX)
+    sepa = [transfer for transfer in order.transfers if _is_sepa(order, transfer)]
+    is_all_sepa = len(sepa) == len(order.transfers)
+    name = _write_text(order.payer.name, HOLDER_CHARS_MAX, _("the co-op's name"), for_sepa=bool(sepa))
     document = ET.Element("Document", xmlns=_NAMESPACE + version)
     root = add(document, "CstmrCdtTrfInitn")
     header = add(root, "GrpHdr")
@@ -43,16 +46,16 @@ def write_pain001(order: Order, version: Version) -> bytes:
     add(payment, "PmtMtd", "TRF")
     add(payment, "BtchBookg", "true")
     _add_sums(payment, order)
-    if _is_sepa(order):
+    if is_all_sepa:
         add(payment, "PmtTpInf/SvcLvl/Cd", "SEPA")
     add(payment, "ReqdExctnDt/Dt" if version == "09" else "ReqdExctnDt", order.sent.date().isoformat())
-    add(payment, "Dbtr/Nm", name)
+    _add_debtor(payment, name, order, sepa)
     _add_account(payment, "DbtrAcct", order.payer.number)
     _add_bank(payment, "DbtrAgt", order.payer.bank, version)
-    if _is_sepa(order):
+    if is_all_sepa:
         add(payment, "ChrgBr", "SLEV")
     for transfer in order.transfers:
-        _add_transfer(payment, transfer, order.asset, version)
+        _add_transfer(payment, transfer, order, version, is_all_sepa=is_all_sepa)
     ET.indent(document)
     return f'<?xml version="1.0" encoding="UTF-8"?>\n{ET.tostring(document, encoding="unicode")}\n'.encode()
 
@@ -71,9 +74,31 @@ def _check_order(order: Order) -> None:
         )
 
 
-def _is_sepa(order: Order) -> bool:
-    numbers = [order.payer.number, *[transfer.destination.number for transfer in order.transfers]]
-    return order.asset.symbol == "EUR" and all(map(is_iban, numbers))
+def _is_sepa(order: Order, transfer: Transfer) -> bool:
+    return all(is_sepa(order.asset.symbol, one) for one in (order.payer.number, transfer.destination.number))
+
+
+def _write_text(text: str, length_max: int, what: Message, *, for_sepa: bool) -> str:
+    """Write a name. For SEPA it is spelled in basic Latin, since a bank may refuse anything else."""
+    spelled = spell_for_sepa(text) if for_sepa else text
+    if spelled is None:
+        why = _("a SEPA transfer needs {what} in Latin letters.", what=what)
+        raise refuse_file(why, _("correct it, declare that pay-out failed, or write the batch as CSV"))
+    return clean_text(spelled, length_max).rstrip()
+
+
+def _add_debtor(parent: ET.Element, name: str, order: Order, sepa: list[Transfer]) -> None:
+    payer, debtor = order.payer, add(parent, "Dbtr")
+    add(debtor, "Nm", name)
+    if payer.town:
+        address = add(debtor, "PstlAdr")
+        add(address, "TwnNm", _write_text(payer.town, TOWN_CHARS_MAX, _("the town"), for_sepa=bool(sepa)))
+        add(address, "Ctry", payer.country)
+    elif not all(is_in_eea(payer.number) and is_in_eea(one.destination.number) for one in sepa):
+        raise refuse_file(
+            _("a SEPA transfer to or from a country outside the EEA needs the co-op's address."),
+            _("give its town and country too"),
+        )
 
 
 def _add_sums(parent: ET.Element, order: Order) -> None:
@@ -81,13 +106,22 @@ def _add_sums(parent: ET.Element, order: Order) -> None:
     add(parent, "CtrlSum", _write_amount(order.total, order.asset))
 
 
-def _add_transfer(parent: ET.Element, transfer: Transfer, asset: Asset, version: Version) -> None:
+def _add_transfer(
+    parent: ET.Element, transfer: Transfer, order: Order, version: Version, *, is_all_sepa: bool
+) -> None:
+    """Add a transfer. One of SEPA is marked as such, unless the whole batch has been."""
     entry, destination = add(parent, "CdtTrfTxInf"), transfer.destination
+    asset, for_sepa = order.asset, _is_sepa(order, transfer)
     add(entry, "PmtId/EndToEndId", transfer.reference)
+    if for_sepa and not is_all_sepa:
+        add(entry, "PmtTpInf/SvcLvl/Cd", "SEPA")
     add(entry, "Amt/InstdAmt", _write_amount(transfer.amount, asset)).set("Ccy", asset.symbol)
+    if for_sepa and not is_all_sepa:
+        add(entry, "ChrgBr", "SLEV")
     if destination.bank:
         _add_bank(entry, "CdtrAgt", destination.bank, version)
-    add(entry, "Cdtr/Nm", clean_text(destination.holder, HOLDER_CHARS_MAX))
+    holder = _("the account holder of {reference}", reference=transfer.reference)
+    add(entry, "Cdtr/Nm", _write_text(destination.holder, HOLDER_CHARS_MAX, holder, for_sepa=for_sepa))
     _add_account(entry, "CdtrAcct", destination.number)
     add(entry, "RmtInf/Ustrd", transfer.reference)
 

@@ -6,8 +6,11 @@ from typing import Any
 
 from node.backoffice.controls.queue import Item, read_request
 from node.backoffice.directory.reading import Files
+from node.backoffice.payouts.schemes import find_payout_obstacle, is_sepa
 from node.client.destinations import Destination
+from node.common.journal.model import Asset
 from protocol import codec
+from protocol.contracts.assets.records import get_asset
 from protocol.contracts.bank.payout_batches import approve_payout_batch, fail_payout
 from protocol.contracts.bank.payout_records import (
     AWAITING_BANK,
@@ -35,6 +38,7 @@ class Line:
     Attributes:
         destination: None unless the directory has the details whose digest the member signed.
         is_ready: it has not been sent, and nothing stands in the way of sending it.
+        is_sepa: it is a SEPA credit transfer. These go into batches of their own.
         can_fail: two officers can declare now that it has failed.
         failure: the request that declares so, while it waits for approval.
     """
@@ -43,6 +47,7 @@ class Line:
     payout: Payout
     destination: Destination | None
     is_ready: bool
+    is_sepa: bool
     can_fail: bool
     failure: Item | None
 
@@ -89,6 +94,12 @@ def is_signed_for(details: Destination, payout: Payout) -> bool:
     )
 
 
+def read_asset(view: View, number: int) -> Asset:
+    """Return the symbol and the decimals of a currency."""
+    row = get_asset(view, number)
+    return Asset(row.symbol, row.decimals)
+
+
 def name_kind(kind: int) -> str:
     """Return the name of an `AccountKind`, which is also that of the destinations to which it pays."""
     return AccountKind.words()[kind]
@@ -111,8 +122,11 @@ def list_work(view: View, files: Files | None, now: int, utc_offset_seconds: int
         )
         is_overdue = newest is not None and newest.day > compute_day(row.sent, utc_offset_seconds)
         can_fail = row.state == PayoutState.APPROVED or (row.state in AWAITING_BANK and is_overdue)
-        is_ready = destination is not None and is_payable(view, row, terms, now)
-        return Line(number, row, destination, is_ready, can_fail, failures.get(number))
+        asset = read_asset(view, row.asset)
+        is_reachable = destination is not None and not find_payout_obstacle(destination, asset, row.amount)
+        is_ready = is_reachable and is_payable(view, row, terms, now)
+        by_sepa = destination is not None and is_sepa(asset.symbol, destination.number)
+        return Line(number, row, destination, is_ready, by_sepa, can_fail, failures.get(number))
 
     found = []
     for key, linked in ACCOUNTS.scan(view):

@@ -1,5 +1,6 @@
 """The file of a batch, from the chain's pay-outs and the directory's details."""
 
+import re
 from collections.abc import Callable
 from datetime import datetime, timedelta, timezone
 from functools import partial
@@ -7,14 +8,12 @@ from typing import Literal, NamedTuple, TypeAlias
 
 from node.backoffice.directory.reading import Files
 from node.backoffice.payouts.csv_file import write_csv
-from node.backoffice.payouts.orders import Order, Payer, Transfer, refuse_file
+from node.backoffice.payouts.orders import TOWN_CHARS_MAX, Order, Payer, Transfer, refuse_file
 from node.backoffice.payouts.pain001 import Version, write_pain001
-from node.backoffice.payouts.work import find_destination
+from node.backoffice.payouts.work import find_destination, read_asset
 from node.client.account_numbers import check_bank_code, compact_number
 from node.client.destinations import Destination
 from node.common.i18n.message import _
-from node.common.journal.model import Asset
-from protocol.contracts.assets.records import get_asset
 from protocol.contracts.bank.keys import digest_number
 from protocol.contracts.bank.payout_records import (
     AWAITING_BANK,
@@ -91,11 +90,10 @@ def make_order(ledger: Ledger, number: int, payer: Payer) -> Order:
     if batch is None or batch.state == PayoutBatchState.MADE:
         raise refuse_file(_("no approved batch has this number."), _("have the batch approved first"))
     terms = get_linked(view, batch.account).terms
-    asset = get_asset(view, terms.asset)
     return Order(
         format_reference("B", number),
         datetime.fromtimestamp(batch.sent or now, timezone(timedelta(seconds=ledger.utc_offset_seconds))),
-        Asset(asset.symbol, asset.decimals),
+        read_asset(view, terms.asset),
         _check_payer(payer, terms),
         tuple([_make_transfer(ledger, *row) for row in _list_payouts(view, batch, terms, now)]),
     )
@@ -135,4 +133,10 @@ def _check_payer(payer: Payer, terms: AccountTerms) -> Payer:
             _("the co-op's account number is not one that the board has linked as {name}.", name=terms.name),
             _("compare it with the bank's statement"),
         )
-    return Payer(payer.name, number, check_bank_code(payer.bank) if payer.bank.strip() else "")
+    town, country = " ".join(payer.town.split()), payer.country.strip().upper()
+    if (town or country) and not (0 < len(town) <= TOWN_CHARS_MAX and re.fullmatch("[A-Z]{2}", country)):
+        raise refuse_file(
+            _("an address needs a town of up to {most} characters, and a country.", most=TOWN_CHARS_MAX),
+            _("give the country by its two letters, such as DE"),
+        )
+    return Payer(payer.name, number, check_bank_code(payer.bank) if payer.bank.strip() else "", town, country)

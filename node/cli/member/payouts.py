@@ -100,7 +100,8 @@ def make(account: str, /, *, dry_run: bool = False) -> None:
         raise _refuse(_("no linked account has this name or number."))
     linked, number = named[0], work["nextBatch"]
     ready = [row for row in linked["requests"] if row["isReady"]]
-    if not (rows := ready[: work["batchMaximum"]]):
+    alike = [row for row in ready if row.get("isSepa") == ready[0].get("isSepa")]
+    if not (rows := alike[: work["batchMaximum"]]):
         raise _refuse(_("no request can be paid from {account} now.", account=linked["name"]))
     total, reference = sum([int(row["amount"]) for row in rows]), format_reference("B", number)
     batch = {"batch": number, "reference": reference, "state": "made", "total": str(total), "payouts": rows}
@@ -166,6 +167,8 @@ def write(
     version: Annotated[Literal["09", "03"], Parameter(name="--pain-version")] = "09",
     own_number: Annotated[str, Parameter(name="--from")] = "",
     bank: str = "",
+    town: str = "",
+    country: str = "",
     dry_run: bool = False,
     bom: bool = False,
 ) -> None:
@@ -178,6 +181,8 @@ def write(
         version: Version of pain.001.
         own_number: The co-op's own account number, which pain.001 needs.
         bank: BIC or national code of the co-op's bank.
+        town: The co-op's town, which a SEPA transfer needs outside the EEA.
+        country: The country of that town, by its two letters.
         bom: Begin the CSV with a byte order mark, which Excel needs to read it as UTF-8.
         dry_run: Show what would happen, without signing or sending anything.
     """
@@ -193,6 +198,7 @@ def write(
     else:
         # The gateway's trial only saves a signature for a file that cannot be written.
         asked = {"format": format_, "version": version, "ownNumber": own_number, "ownBank": bank}
+        asked |= {"ownTown": town, "ownCountry": country} if town or country else {}
         trial = actor.signer.call("payout_writeFile", batch=number, **asked)
         choose_mark(trial["name"].rpartition(".")[2], bom=bom)
         receipt = act(actor, (payout_batches.send_payout_batch.instruction(number),), dry_run=dry_run)
@@ -201,7 +207,7 @@ def write(
         proven = fetch_sent_batch(actor.signer.context, number, actor.words.now)
     if proven is None:
         raise refuse_answer(_("it lacks the proof of a record."))
-    payer = Payer(proven.coop_name, own_number, bank)
+    payer = Payer(proven.coop_name, own_number, bank, town, country)
     with _refusing():
         file = write_batch(proven.ledger, number, FileChoice(payer, format_, version))
     _save(file, out, payer, is_repeat=is_repeat, dry_run=dry_run, bom=bom)

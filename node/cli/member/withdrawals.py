@@ -5,6 +5,7 @@ from typing import Annotated, Any, Final
 
 from cyclopts import App, Parameter
 
+from node.backoffice.payouts.schemes import find_payout_obstacle
 from node.cli.member.actions import act, show_receipt
 from node.cli.member.actor import Actor, open_actor
 from node.cli.member.member_session import session, tr
@@ -16,6 +17,7 @@ from node.client.transactions import parse_typed_amount
 from node.common.failure import Exit, Failure
 from node.common.i18n.message import _
 from node.common.i18n.shared_messages import NOTHING_SIGNED
+from node.common.journal.model import Asset
 from protocol.codec import Value
 from protocol.contracts.bank import payout_requests
 from protocol.types import Address
@@ -56,6 +58,10 @@ def read_request(
     if chosen.details is None:
         why = _("this node cannot show the details that were signed for this destination.")
         raise Failure(NOTHING_SIGNED, why, _("see which nodes hold it: coop directory"), "payout.destination")
+    currency = actor.words.asset(asset)
+    if obstacle := find_payout_obstacle(chosen.details, Asset(currency.symbol, currency.decimals), amount):
+        do = _("choose another amount or another destination")
+        raise Failure(NOTHING_SIGNED, obstacle, do, "payout.refused", Exit.REFUSED)
     quote, money = (
         payouts.quote_payout(actor.signer, asset, amount),
         partial(actor.words.format_amount, asset_number=asset),

@@ -8,7 +8,8 @@ from typing import Annotated, Any, Final, TypeAlias
 import msgspec
 
 from node.backoffice.payouts.destination_edits import draft_destinations
-from node.backoffice.payouts.work import name_kind
+from node.backoffice.payouts.schemes import get_amount_limits
+from node.backoffice.payouts.work import name_kind, read_asset
 from node.client.destinations import Destination
 from node.client.json_values import from_hex, to_hex
 from node.common.parsing import BadInput
@@ -37,6 +38,7 @@ from protocol.contracts.bank.records import list_channels
 from protocol.contracts.bank.references import format_reference
 from protocol.contracts.directory.entries import find_entry
 from protocol.contracts.directory.records import EntryKind
+from protocol.vm.view import View
 
 RECENT_PAYOUTS: Final = 20
 """A member's list has so many of the newest pay-outs, and all that are under way."""
@@ -107,10 +109,18 @@ def write_payout(number: int, row: Payout, destination: Destination | None) -> P
 
 
 class PayoutChannel(Form):
-    """A kind of destination to which the co-op pays in a currency."""
+    """A kind of destination to which the co-op pays in a currency, with the limits of one pay-out, if any."""
 
     kind: str
     asset: int
+    minimum: str | None
+    maximum: str | None
+
+
+def _write_channel(view: View, kind: int, asset: int) -> PayoutChannel:
+    limits = get_amount_limits(name_kind(kind), read_asset(view, asset))
+    least, most = (None, None) if limits is None else map(str, limits)
+    return PayoutChannel(name_kind(kind), asset, least, most)
 
 
 class MemberPayouts(Form):
@@ -135,12 +145,12 @@ async def list_payouts(call: Call, params: PayoutOwnerParams) -> MemberPayouts:
         files = call.service.directory.open_files(view)
         listed = [] if files is None else files.list_destinations(owner)
         details: dict[bytes, Destination] = {one.compute_digest(owner): one for one in listed}
-        channels = list_channels(view)
+        channels = [_write_channel(view, kind, asset) for kind, asset in list_channels(view)]
         signed = [(DESTINATIONS.parts(key)[1], row) for key, row in DESTINATIONS.scan(view, owner)]
         recent = deque(PAYOUTS.scan_index(view, BY_OWNER, owner), RECENT_PAYOUTS)
         rows = dict(list_under_way(view, owner)) | {number: get_payout(view, number) for _, number in recent}
     return MemberPayouts(
-        [PayoutChannel(name_kind(kind), asset) for kind, asset in channels],
+        channels,
         [
             PayoutDestination(
                 to_hex(digest),

@@ -2,6 +2,7 @@
 
 import pytest
 
+from protocol.contracts.bank.records import AccountKind
 from protocol.contracts.charging.records import Occasion, Price
 from tests.node.staffed_office import who
 from tests.protocol.contracts.bank.banked import link
@@ -50,6 +51,28 @@ def test_a_member_adds_a_destination_asks_for_a_payout_and_cancels_it(office, ph
     member.click("Remove")
     member.sign("have not been sent are cancelled")
     assert (states(coop, 1), coop.ask("bank", "destinations", who("rehema").address)) == (["cancelled"], ())
+
+
+def test_a_member_is_told_what_mpesa_cannot_pay(office, phone):
+    link(office.coop, kind=AccountKind.MPESA)
+    member = office.member_page("rehema", phone())
+    member.go("pay")
+    member.click("Send to your bank or wallet", "Add a destination")
+    member.fill("Mobile number", "0712345678")
+    member.fill("Name of the account holder", "Amina Otieno")
+    member.click("Continue")
+    member.sign("after 48 hours")
+    office.coop.wait(2 * DAY)
+    member.reload()
+    member.click("Sign in", selector="button")
+    member.fill("Amount", "9")
+    member.click("Continue")
+    member.see("M-Pesa pays from", "10.00", "250,000.00")
+    member.click("Back")
+    member.fill("Amount", "10")
+    member.click("Continue")
+    member.sign("is to be sent to")
+    assert states(office.coop, 1) == ["requested"]
 
 
 def test_a_member_with_only_a_letter_asks_at_the_counter(office):

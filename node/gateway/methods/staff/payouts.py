@@ -39,10 +39,14 @@ class PayoutApproval(Form):
 
 
 class PayoutLine(PayoutSummary):
-    """A pay-out under way. `isReady`: it can be sent. `canFail`: two officers can declare it failed."""
+    """A pay-out under way. `isReady`: it can be sent. `canFail`: two officers can declare it failed.
+
+    `isSepa`: it is a SEPA credit transfer, which should share a batch only with others.
+    """
 
     owner: str
     is_ready: bool
+    is_sepa: bool
     can_fail: bool
     failure: PayoutApproval | None
 
@@ -95,6 +99,7 @@ def _write_lines(call: Call, lines: list[Line]) -> list[PayoutLine]:
             write_payout(line.number, line.payout, line.destination),
             owner=call.name(line.payout.owner),
             is_ready=line.is_ready,
+            is_sepa=line.is_sepa,
             can_fail=line.can_fail,
             failure=_write_approval(call, line.failure),
         )
@@ -145,6 +150,8 @@ class PayoutFileParams(Params):
     version: Version = "09"
     own_number: Typed = ""
     own_bank: Typed = ""
+    own_town: Typed = ""
+    own_country: Typed = ""
 
 
 class PayoutFile(Form):
@@ -159,7 +166,8 @@ class PayoutFile(Form):
 async def write_file(call: Call, params: PayoutFileParams) -> PayoutFile:
     """Write the file of a batch, or check that it can be written."""
     genesis = call.facts.genesis
-    payer = Payer(call.service.site.name or genesis.name, params.own_number, params.own_bank)
+    own = (params.own_number, params.own_bank, params.own_town, params.own_country)
+    payer = Payer(call.service.site.name or genesis.name, *own)
     choice = FileChoice(payer, params.format, params.version)
     await call.service.directory.refresh()
     with refusing(), open_files(call) as files:
@@ -192,6 +200,8 @@ METHODS: tuple[Method[Any], ...] = (
             "version": "of pain.001: 09 or 03",
             "ownNumber": "the co-op's own account number, which pain.001 needs",
             "ownBank": "BIC or national code of the co-op's bank",
+            "ownTown": "the co-op's town, which a SEPA transfer needs outside the EEA",
+            "ownCountry": "the country of that town, by its two letters",
         },
     ),
 )

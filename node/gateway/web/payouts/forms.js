@@ -9,7 +9,7 @@ import { addTexts, date, t } from '../i18n.js';
 import { inCurrency, me } from '../me.js';
 import { price } from '../money.js';
 import { facts, hint, icon, row, rows, sum } from '../parts.js';
-import { ask, call } from '../rpc.js';
+import { Refused, ask, call } from '../rpc.js';
 import { digest } from '../sha256.js';
 import * as TABLES from './locales/*.js';
 
@@ -114,6 +114,9 @@ export function requestForm(signer, found) {
   const chosen = usable.find((one) => one.digest === draft.destination) ?? usable[0];
   const options = usable.map((one) => [one.digest, sayDestination(one.details)]);
   const request = async ({ payout: amount, ...values }) => {
+    const { minimum, maximum } = inCurrency(found.channels).find((one) => one.kind === chosen.kind);
+    if (minimum && (amount < BigInt(minimum) || amount > BigInt(maximum)))
+      throw new Refused('payoutAmount', { data: { params: { least: price(minimum), most: price(maximum) } } });
     const question = { on: Occasion.PAY_OUT, asset: me.asset, amount: String(amount), product: null };
     const { quote } = await ask({ 'quote?': ['charges_quote', question] });
     const charges = BigInt(quote?.total ?? 0);

@@ -26,7 +26,7 @@ SEPA = Order(
     Payer("Müller & Söhne <eG>", "DE02000000000000001000"),
     (
         Transfer("RF87P0000001", 400_00, Destination.make("bank", "DE12000000000000001014", "A & B <c>")),
-        Transfer("RF60P0000002", 300_05, Destination.make("bank", "NO9386011117947", "王小明", "DNBANOKK")),
+        Transfer("RF60P0000002", 300_05, Destination.make("bank", "NO9386011117947", "Łukasz Ø", "DNBANOKK")),
     ),
 )
 LOCAL = replace(
@@ -35,6 +35,15 @@ LOCAL = replace(
     payer=Payer("Umoja", "0110000001", "KCBLKENX"),
     transfers=(Transfer("RF87P0000001", 4_250_00, Destination.make("bank", "0012345678", "Amina", "68")),),
 )
+
+
+SWISS, TURKISH = "CH9300762011623852957", "TR330006100519786457841326"
+
+
+def pay_to(number: str, holder: str = "Anna") -> Order:
+    """Return the SEPA order with one more transfer."""
+    added = Transfer("RF33P0000003", 50_00, Destination.make("bank", number, holder, "68"))
+    return replace(SEPA, transfers=(*SEPA.transfers, added))
 
 
 @cache
@@ -54,7 +63,8 @@ def test_pain001_passes_its_schema_with_and_without_ibans(version: Version) -> N
     assert find(sepa, "MsgId") == find(sepa, "PmtInfId") == ["RF06B0000001"]
     assert find(sepa, "EndToEndId") == ["RF87P0000001", "RF60P0000002"]
     assert (find(sepa, "InstdAmt"), find(sepa, "CtrlSum")) == (["400.00", "300.05"], ["700.05"] * 2)
-    assert find(sepa, "Cdtr/Nm") == ["A & B <c>", "王小明"]
+    assert find(sepa, "Cdtr/Nm") == ["A + B c", "Lukasz O"]
+    assert (find(sepa, "Dbtr/Nm"), find(sepa, "TwnNm")) == (["Muller + Sohne eG"], [])
     assert find(sepa, "ReqdExctnDt/Dt" if version == "09" else "ReqdExctnDt") == ["2027-03-17"]
     assert (find(sepa, "SvcLvl/Cd"), find(local, "SvcLvl/Cd")) == (["SEPA"], [])
     assert find(local, "CdtrAcct/Id/Othr/Id") == ["0012345678"]
@@ -65,6 +75,10 @@ def test_pain001_passes_its_schema_with_and_without_ibans(version: Version) -> N
     ("order", "cause"),
     [
         (replace(SEPA, payer=Payer("Umoja")), "own account number"),
+        (pay_to(SWISS), "outside the EEA needs the co-op's address"),
+        (replace(SEPA, payer=Payer("Umoja", SWISS)), "outside the EEA needs the co-op's address"),
+        (pay_to("NO9386011117947", "Łukasz Müller & 王"), "holder of RF33P0000003 in Latin letters"),
+        (replace(SEPA, payer=replace(SEPA.payer, name="合作社")), "name in Latin letters"),
         (replace(SEPA, asset=Asset("HOURS", 2)), "ISO 4217"),
         (replace(SEPA, asset=Asset("JPY", 2)), "700.05 JPY without rounding"),
         (
@@ -76,6 +90,27 @@ def test_pain001_passes_its_schema_with_and_without_ibans(version: Version) -> N
 def test_pain001_refuses_what_it_cannot_express(order: Order, cause: str) -> None:
     with pytest.raises(BadInput, match=cause):
         write_pain001(order, "09")
+
+
+@pytest.mark.parametrize("version", ["09", "03"])
+def test_a_sepa_transfer_outside_the_eea_has_the_address(version: Version) -> None:
+    order = replace(pay_to(SWISS), payer=replace(SEPA.payer, town="Köln", country="DE"))
+    written = write_pain001(order, version)
+    load_schema(version).validate(written.decode())
+    assert (find(written, "Dbtr/PstlAdr/TwnNm"), find(written, "Dbtr/PstlAdr/Ctry")) == (["Koln"], ["DE"])
+    assert find(written, "PmtInf/PmtTpInf/SvcLvl/Cd") == ["SEPA"]
+
+
+@pytest.mark.parametrize("version", ["09", "03"])
+@pytest.mark.parametrize("number", [TURKISH, "0012345678"])
+def test_a_payment_outside_sepa_is_not_marked_and_leaves_the_others_marked(version: Version, number) -> None:
+    written = write_pain001(pay_to(number, "Işıl & <王>"), version)
+    load_schema(version).validate(written.decode())
+    transfers = [ET.tostring(one) for one in ET.fromstring(written).iterfind(".//{*}CdtTrfTxInf")]
+    marks = [find(one, "SvcLvl/Cd") + find(one, "ChrgBr") for one in transfers]
+    assert marks == [["SEPA", "SLEV"], ["SEPA", "SLEV"], []]
+    assert find(written, "PmtInf/PmtTpInf") + find(written, "PmtInf/ChrgBr") == []
+    assert find(written, "Cdtr/Nm")[-1] == "Işıl & <王>"
 
 
 def test_csv_has_the_columns_of_the_bank() -> None:

@@ -70,14 +70,14 @@ class StoredCoop(Founded):
         return other
 
 
-def found(path: Path, *, is_staffed: bool, form: int = FORM) -> StoredCoop:
+def found(path: Path, *, is_staffed: bool, form: int = FORM, **founding) -> StoredCoop:
     """Found a SACCO of 12 members, of whom d0 to d4 are the founders; its staff are till, till2, bank and
     reg.
 
     If it is staffed, the founders are elected, m0 is a supervisor, m1 to m3 are treasurers, and a budget line
     has 50 shares. m4 to m6 hold no role.
     """
-    coop = StoredCoop(path, members=12, form=form)
+    coop = StoredCoop(path, members=12, form=form, **founding)
     if is_staffed:
         coop.elect("board", coop.directors)
         coop.elect("supervisors", [person("m0")])

@@ -12,9 +12,9 @@ from tests.protocol.ledger_world import person
 IBAN = "DE12000000000000001014"
 
 
-def found_paying(path):
+def found_paying(path, **founding):
     """m6 is the bookkeeper, m1 to m3 are treasurers, and account 1 is `main`."""
-    coop = found(path / "staffed", is_staffed=True).copy_to(path / "paying")
+    coop = found(path / "staffed", is_staffed=True, **founding).copy_to(path / "paying")
     adopt_directory(coop)
     coop.bookkeeper, coop.treasurers = person("m6"), [person(f"m{n}") for n in (1, 2, 3)]
     coop.checked(coop.directors[-1], c("members.grant_role", coop.bookkeeper, "bookkeeper", 0))

@@ -9,11 +9,12 @@ from node.client.destinations import Destination, write_destinations
 from node.client.directory_calls import read_calls
 from node.common.failure import Failure, slug_of
 from node.common.journal.postings import format_day
+from protocol.contracts.bank.records import AccountKind
 from protocol.contracts.charging.records import Occasion, Price
 from protocol.contracts.ledger.chart import Chart
-from tests.node.backoffice.payouts.test_payout_files import find, load_schema
+from tests.node.backoffice.payouts.test_payout_files import SWISS, TURKISH, find, load_schema
 from tests.node.cli.member.payout_town import IBAN, found_paying, open_paying
-from tests.protocol.contracts.bank.banked import NUMBER, books, import_rows, open_items, row
+from tests.protocol.contracts.bank.banked import NUMBER, books, import_rows, link, open_items, row
 from tests.protocol.contracts.bank.paying_out import money, states, to_batch
 from tests.protocol.contracts.charges.charging import decide
 from tests.protocol.contracts.controls.jobs import apply_for_loan, give_reason
@@ -119,6 +120,45 @@ def test_a_member_sees_the_charges_and_cancels(town):
 )
 def test_mistakes_are_named(town, line, cause):
     assert cause in refused(town, "m4", f"--yes {line}")
+
+
+def test_mpesa_takes_only_the_numbers_and_amounts_that_it_can_pay(town):
+    link(town.coop, name="paybill", kind=AccountKind.MPESA)
+    add = "--yes bank destination add --kind mpesa --name Amina"
+    assert "only to Kenyan numbers" in refused(town, "m4", f"{add} +4915123456789")
+    town.ok("m4", f"{add} 0712345678")
+    town.coop.wait(2 * DAY)
+    for amount in (9, 250_001):
+        assert "from 10 KES to 250,000 KES" in refused(town, "m4", f"--yes withdraw {amount} --to mpesa")
+    town.ok("m4", "--yes withdraw 10 --to mpesa")
+    member = town.sign_in("m4").call("payout_list", address=town.address("m4"))
+    assert {"kind": "mpesa", "asset": 1, "minimum": "1000", "maximum": "25000000"} in member["channels"]
+
+    wallet = bytes.fromhex(member["destinations"][-1]["digest"][2:])
+    town.coop.do(person("m4"), c("bank.request_payout", person("m4"), 1, 5_00, wallet, 0))
+    assert "left out: 1" in town.ok("m6", "--yes bank payout make paybill")
+
+
+def test_sepa_transfers_get_a_batch_of_their_own(tmp_path, monkeypatch):
+    founded = found_paying(tmp_path / "founded", currency={"symbol": "EUR", "decimals": 2})
+    with open_paying(founded, tmp_path, monkeypatch) as town:
+        add = "--yes bank destination add"
+        assert "Latin letters" in refused(town, "m4", f"{add} {IBAN} --name 'Łukasz Müller & 王'")
+        town.ok("m4", f"{add} {SWISS} --name 'Łukasz Müller'")
+        town.ok("m5", f"{add} {TURKISH} --name 王小明")
+        town.coop.wait(2 * DAY)
+        for name, amount in (("m4", 40), ("m5", 30), ("m4", 20)):
+            town.ok(name, f"--yes withdraw {amount} --to bank")
+        for batch, total in ((1, "6000"), (2, "3000")):
+            assert town.json("m6", "--yes bank payout make main")["total"] == total
+            town.ok("m1", f"--yes bank payout approve {batch}")
+        assert "needs the co-op's address" in refused(town, "m6", f"{WRITE} a.xml")
+        assert "two letters" in refused(town, "m6", f"{WRITE} a.xml --town Köln --country Germany")
+        assert states(town.coop, 1, 3) == ["approved"] * 2
+        town.ok("m6", f"{WRITE} a.xml --town Köln --country de")
+        written = (tmp_path / "a.xml").read_bytes()
+        assert (find(written, "Cdtr/Nm"), find(written, "TwnNm")) == (["Lukasz Muller"] * 2, ["Koln"])
+        assert "pay-outs: 2, total: 60.00 EUR" in town.ok("m2", "bank payout check a.xml")
 
 
 def test_nobody_else_reads_or_changes_a_members_destinations(town):

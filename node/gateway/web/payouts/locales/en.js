@@ -1,5 +1,6 @@
 // The English texts of destinations and pay-outs.
 export const TEXTS = {
+  'no.payoutAmount': 'This amount cannot be sent.\nM-Pesa pays from {least} to {most} at a time.\nEnter another amount.',
   'payouts.add': 'Add a destination',
   'payouts.add.done': '{to} has been added, and works after 48 hours.',
   'payouts.add.effect': 'Pay-outs can go to {to}, after 48 hours.',

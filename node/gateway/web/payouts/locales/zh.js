@@ -1,5 +1,6 @@
 // The Chinese texts of destinations and pay-outs.
 export const TEXTS = {
+  'no.payoutAmount': '这个金额无法付出。\nM-Pesa 每笔可付 {least} 至 {most}。\n请另填金额。',
   'payouts.add': '添加收款账户',
   'payouts.add.done': '已添加 {to}，48 小时后可用。',
   'payouts.add.effect': '48 小时后，可以把钱转到 {to}。',

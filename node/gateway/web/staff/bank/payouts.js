@@ -62,7 +62,8 @@ function lineList(id, title, lines) {
 }
 
 function requestsPanel(account, { work, versions }) {
-  const ready = account.requests.filter((one) => one.isReady).slice(0, work.batchMaximum);
+  const sendable = account.requests.filter((one) => one.isReady);
+  const ready = sendable.filter((one) => one.isSepa === sendable[0].isSepa).slice(0, work.batchMaximum);
   const sum = total(ready.map((one) => one.amount));
   const make = () => {
     const program = encodeProgram([approvalOf(account, work.nextBatch, sum)], versions);
@@ -90,6 +91,9 @@ function fileButton(account, batch) {
     formats.length > 1 && choice(t('payouts.format'), options, format(), (one) => write('format', one)),
     textField('ownNumber', t('payouts.ownNumber'), TEXT_BYTES_MAX, format() !== 'csv'),
     format() !== 'csv' && textField('ownBank', t('payouts.ownBank'), TEXT_BYTES_MAX),
+    ...(format() !== 'csv' && batch.payouts.some((one) => one.isSepa) ? ['ownTown', 'ownCountry'] : []).map((name) =>
+      textField(name, t(`payouts.${name}`), TEXT_BYTES_MAX),
+    ),
   ];
   const submit = async (own) => {
     const kind = format() === 'csv' ? { format: 'csv' } : { format: 'pain.001', version: format() };

@@ -204,7 +204,9 @@ export const TEXTS = {
   'payouts.member': 'Member',
   'payouts.noRequests': 'No request is waiting.',
   'payouts.ownBank': 'BIC or code of the co-op’s bank (optional)',
+  'payouts.ownCountry': 'The country of that town, such as DE',
   'payouts.ownNumber': 'The co-op’s own account number',
+  'payouts.ownTown': 'The co-op’s town (needed outside the EEA)',
   'payouts.reference': 'Reference',
   'payouts.reject': 'Withdraw the batch',
   'payouts.reject.done': 'You have withdrawn batch {reference}.',
@@ -218,7 +220,7 @@ export const TEXTS = {
   'payouts.state': 'State',
   'payouts.stuck': 'Cannot be sent',
   'payouts.stuck.note':
-    'A pay-out cannot be sent if the member’s account is frozen, or this server lacks the details that the member signed.',
+    'A pay-out cannot be sent if the member’s account is frozen, this server lacks the details that the member signed, or SEPA or M-Pesa would refuse it.',
   // Reconciliation
   'bank.tab.reconciliation': 'Reconciliation',
   'bank.token.confirm': 'Confirm the balance',

@@ -193,7 +193,9 @@ export const TEXTS = {
   'payouts.member': '社员',
   'payouts.noRequests': '没有待办的申请。',
   'payouts.ownBank': '本社开户行的 BIC 或行号（可不填）',
+  'payouts.ownCountry': '该城市所在国家的两位代码，如 DE',
   'payouts.ownNumber': '本社自己的账号',
+  'payouts.ownTown': '本社所在城市（欧洲经济区以外须填）',
   'payouts.reference': '参考号',
   'payouts.reject': '撤回批次',
   'payouts.reject.done': '您已撤回批次 {reference}。',
@@ -205,7 +207,7 @@ export const TEXTS = {
   'payouts.singles': '{account} 的连接器已发出的付款',
   'payouts.state': '状态',
   'payouts.stuck': '无法发出',
-  'payouts.stuck.note': '社员的账户已冻结，或这台服务器没有社员签名的账户资料时，付款无法发出。',
+  'payouts.stuck.note': '社员的账户已冻结、这台服务器没有社员签名的账户资料，或者 SEPA、M-Pesa 不会受理时，付款无法发出。',
   // Reconciliation
   'bank.tab.reconciliation': '对账结果',
   'bank.token.confirm': '确认余额',

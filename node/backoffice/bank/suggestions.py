@@ -1,14 +1,18 @@
 """Suggestions for an open item. None of them is ever posted without two officers."""
 
 import re
+from collections import defaultdict
 from collections.abc import Iterator
 from typing import Final, NamedTuple
 
 from node.backoffice.bank.payer_notes import PayerNote
 from node.backoffice.bank.payers import Payers
 from node.backoffice.bank.targets import find_holder
+from protocol.contracts.bank.payout_debits import compute_first_day, list_batch_debits
+from protocol.contracts.bank.payout_records import AWAITING_BANK, PayoutState, list_under_way
 from protocol.contracts.bank.records import ENTRIES, Item, Target, TargetKind
 from protocol.contracts.bank.references import LETTERS, find_references, keep_alphanumeric, parse_reference
+from protocol.contracts.ledger.chart import Chart
 from protocol.vm.view import View
 
 SUGGESTIONS_MAX: Final = 5
@@ -20,17 +24,40 @@ _MEMBER_NUMBER: Final = re.compile(
 
 
 class Suggestion(NamedTuple):
-    """A possible target, and the reason: statement, reference, account, phone, name, number or transit."""
+    """A possible target, and the reason: statement, reference, account, phone, name, number,
+    transit or payout.
+    """
 
     target: Target
     reason: str
 
 
+class AwaitedDebits:
+    """The pay-outs and batches that await their debit, by account and amount. Unknown ones come first."""
+
+    def __init__(self, view: View) -> None:
+        self._awaited = defaultdict[tuple[int, int], dict[Target, int]](dict)
+        sent = [(number, row) for number, row in list_under_way(view) if row.state in AWAITING_BANK]
+        for number, row in sorted(sent, key=lambda one: one[1].state != PayoutState.UNKNOWN):
+            self._awaited[row.account, row.amount][Target(TargetKind.PAYOUT, number)] = compute_first_day(row)
+        for batch, row in {row.batch: row for _, row in sent}.items():
+            target = Target(TargetKind.PAYOUT_BATCH, batch)
+            for amount in list_batch_debits(view, batch):
+                if amount != row.amount:  # Otherwise its only pay-out is listed already.
+                    self._awaited[row.account, amount][target] = compute_first_day(row)
+
+    def list_targets(self, item: Item) -> list[Target]:
+        """List those whose debit an unexplained item may be."""
+        awaited = self._awaited.get((item.account, -item.left), {})
+        is_unexplained = item.open_class == Chart.UNEXPLAINED_DEBITS
+        return [target for target, first_day in awaited.items() if is_unexplained and item.day >= first_day]
+
+
 def suggest(
-    view: View, item: Item, notes: list[PayerNote], payers: Payers, opposite: list[int]
+    view: View, item: Item, notes: list[PayerNote], payers: Payers, opposite: list[int], debits: AwaitedDebits
 ) -> list[Suggestion]:
     """Suggest targets, the likeliest first. `opposite` are the items in transit that it would clear."""
-    found: dict[Target, str] = {}
+    found = dict.fromkeys(debits.list_targets(item), "payout")
     entry = ENTRIES.get(view, ENTRIES.key(item.account, item.key)) if item.key and item.amount > 0 else None
     if entry is not None and find_holder(view, item.asset, entry.match):
         found[entry.match] = "statement"  # A signer's own line waits although it was matched.

@@ -11,7 +11,8 @@ from node.client.destinations import Destination
 from node.common.journal.model import Asset
 from protocol import codec
 from protocol.contracts.assets.records import get_asset
-from protocol.contracts.bank.payout_batches import approve_payout_batch, fail_payout
+from protocol.contracts.bank.payout_batches import approve_payout_batch, fail_payout, has_held_debit
+from protocol.contracts.bank.payout_debits import find_open_debit
 from protocol.contracts.bank.payout_records import (
     AWAITING_BANK,
     PAYOUT_BATCHES,
@@ -41,6 +42,7 @@ class Line:
         is_sepa: it is a SEPA credit transfer. These go into batches of their own.
         can_fail: two officers can declare now that it has failed.
         failure: the request that declares so, while it waits for approval.
+        debit: an unexplained debit that has its amount, or that of its batch.
     """
 
     number: int
@@ -50,6 +52,7 @@ class Line:
     is_sepa: bool
     can_fail: bool
     failure: Item | None
+    debit: int | None
 
 
 @dataclass(frozen=True, slots=True)
@@ -121,12 +124,14 @@ def list_work(view: View, files: Files | None, now: int, utc_offset_seconds: int
             RECONCILIATIONS.get(view, RECONCILIATIONS.key(row.account)),
         )
         is_overdue = newest is not None and newest.day > compute_day(row.sent, utc_offset_seconds)
-        can_fail = row.state == PayoutState.APPROVED or (row.state in AWAITING_BANK and is_overdue)
+        debit = find_open_debit(view, row) if row.state in AWAITING_BANK else None
+        is_lost = row.state in AWAITING_BANK and is_overdue and not (debit or has_held_debit(view, row))
+        can_fail = row.state == PayoutState.APPROVED or is_lost
         asset = read_asset(view, row.asset)
         is_reachable = destination is not None and not find_payout_obstacle(destination, asset, row.amount)
         is_ready = is_reachable and is_payable(view, row, terms, now)
         by_sepa = destination is not None and is_sepa(asset.symbol, destination.number)
-        return Line(number, row, destination, is_ready, by_sepa, can_fail, failures.get(number))
+        return Line(number, row, destination, is_ready, by_sepa, can_fail, failures.get(number), debit)
 
     found = []
     for key, linked in ACCOUNTS.scan(view):

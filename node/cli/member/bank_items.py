@@ -25,6 +25,7 @@ _REASONS: Final = {
     "name": _("the payer's name"),
     "number": _("a number in the text"),
     "transit": _("the same amount"),
+    "payout": _("the same amount"),
 }
 
 

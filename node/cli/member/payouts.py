@@ -44,15 +44,13 @@ def _refuse(why: Message) -> Failure:
 
 
 def _format_lines(actor: Actor, rows: list[dict[str, Any]]) -> list[str]:
-    return [
-        f"  {format_payout(actor, row)}"
-        + (
-            "  " + tr("(cannot be sent)")
-            if row["state"] in ("requested", "approved") and not row["isReady"]
-            else ""
-        )
-        for row in rows
-    ]
+    return [f"  {format_payout(actor, row)}  {_remark_on(row)}".rstrip() for row in rows]
+
+
+def _remark_on(row: dict[str, Any]) -> str:
+    if row.get("debit"):
+        return tr("(open item {item} may be its debit; see: coop bank open)", item=row["debit"])
+    return tr("(cannot be sent)") if row["state"] in ("requested", "approved") and not row["isReady"] else ""
 
 
 def _format_batch(actor: Actor, account: dict[str, Any], batch: dict[str, Any]) -> list[str]:

@@ -25,8 +25,10 @@ from protocol.contracts.bank.connector_records import (
     HeldEntry,
 )
 from protocol.contracts.bank.errors import BankError
+from protocol.contracts.bank.events import Assigned
 from protocol.contracts.bank.payout_entries import list_fitting
-from protocol.contracts.bank.placing import check_day, post_entry
+from protocol.contracts.bank.payout_records import PayoutState
+from protocol.contracts.bank.placing import assign_item, check_day, post_entry
 from protocol.contracts.bank.records import (
     BOOKKEEPER,
     ENTRIES,
@@ -38,6 +40,7 @@ from protocol.contracts.bank.records import (
     Target,
     TargetKind,
     get_linked,
+    list_entry_items,
 )
 from protocol.contracts.bank.references import KINDS
 from protocol.contracts.bank.rules import get_rules
@@ -159,10 +162,14 @@ def post_confirmed(ctx: Context, account: AccountId, row: Row) -> bool:
 
     *Rule*: it waits for a treasurer if it exceeds the limit by entry or by day, or would change a day before
     the reconciled one. The debit of one of the connector's own pay-outs was counted when that was sent. From
-    version 2 on, it also waits beyond the review limit, counted since officers last reconciled the account.
+    version 2 on, it also waits beyond the review limit, counted since officers last reconciled the account,
+    and the debit of one of its own pay-outs is assigned if a statement has left it unexplained.
     """
     view, gas_before = ctx.view, ctx.view.gas_used
     connector, linked = check_connector(ctx, account), get_linked(view, account)
+    if get_rules(ctx).payout_debits and _settle_open_debit(ctx, account, row):
+        count_call(ctx, account, connector, gas_before)
+        return True
     is_held = HELD_ENTRIES.get(view, HELD_ENTRIES.key(account, row.key)) is not None
     if is_held or _is_posted(view, account, row):
         fail(ConnectorError.ENTRY_KNOWN, "bank.entry_key", None, row.key)
@@ -185,6 +192,26 @@ def post_confirmed(ctx: Context, account: AccountId, row: Row) -> bool:
         ctx.emit(EntryHeld(account, terms.asset, abs(row.amount)))
     count_call(ctx, account, connector, gas_before)
     return may_post
+
+
+def _settle_open_debit(ctx: Context, account: int, row: Row) -> bool:
+    """Pay a connector's pay-out with the untouched open debit that has its receipt; returns whether it did.
+
+    A returned pay-out is left alone, because that is what officers' reopening of its debit makes of it.
+    """
+    view, target = ctx.view, row.target
+    if row.amount >= 0 or target != Target(TargetKind.PAYOUT, target.number):
+        return False
+    fitting, items = list_fitting(view, account, target, row.amount), list_entry_items(view, account, row.key)
+    if not fitting or len(items) != 1 or SENT_PAYOUTS.get(view, SENT_PAYOUTS.key(target.number)) is None:
+        return False
+    ((number, item),) = items
+    is_untouched = item.target.kind == TargetKind.SUSPENSE and item.amount == item.left == row.amount
+    if not is_untouched or fitting[0][1].state == PayoutState.RETURNED:
+        return False
+    assign_item(ctx, number, -row.amount, target)
+    ctx.emit(Assigned(number, number, item.asset, -row.amount))
+    return True
 
 
 def _check_row(view: View, row: Row) -> None:

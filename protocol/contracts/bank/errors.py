@@ -126,4 +126,11 @@ class BankControlError(ContractError):
          "Take your ID to the co-op, where two officers can approve you as a payee."),
         ("本社尚未核实这个账户持有人的身份，不能为其对外付款。",
          "请带身份证件到本社，由两名任职人员核准您为收款人。"))
+    DEBIT_OPEN = (3753, Retry.LATER,
+        ("A debit with the amount of this pay-out or of its batch is still open, so it may have been paid.",
+         "Ask the bank what the debit is, and assign it to the pay-out or to where it belongs. If it waits "
+         "for a treasurer, release it first. See: coop bank open"),
+        ("有一笔支出与这笔付款或其批次的金额相同，且尚未处理，所以款项可能已经付出。",
+         "请向银行查明这笔支出，把它记入这笔付款或应记的科目。如果它在等待财务审批人处理，请先放行。"
+         "查看：coop bank open"))
     # fmt: on

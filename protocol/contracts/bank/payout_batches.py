@@ -8,8 +8,11 @@ from typing import Annotated
 from protocol.contracts.acts import Act, Control, DutyKind, Step
 from protocol.contracts.bank import payouts
 from protocol.contracts.bank.accounts import PREPARERS, check_preparer
+from protocol.contracts.bank.connectors import list_held
 from protocol.contracts.bank.duties import describe_credit
+from protocol.contracts.bank.errors import BankControlError
 from protocol.contracts.bank.own_rows import Share, list_signers_above_limit
+from protocol.contracts.bank.payout_debits import compute_first_day, find_open_debit
 from protocol.contracts.bank.payout_errors import PayoutError
 from protocol.contracts.bank.payout_records import (
     AWAITING_BANK,
@@ -39,6 +42,7 @@ from protocol.vm.context import Context, QueryContext, fail
 from protocol.vm.declare import method, query
 from protocol.vm.records import replace
 from protocol.vm.values import Amount, AssetId
+from protocol.vm.view import View
 
 
 def _get_batch(ctx: Context, number: int, state: int) -> PayoutBatch:
@@ -175,7 +179,7 @@ def fail_payout(ctx: Context, payout: PayoutId) -> bool:
     """Declare with a second officer that a pay-out has failed, which releases its amount and its charges.
 
     *Rule*: one that was sent needs a statement that ends after that day. One that was only approved is
-    cancelled.
+    cancelled. From version 2 on, no unexplained or held debit may have its amount.
     """
     check_preparer(ctx)
     row = get_in_state(ctx.view, payout, *AWAITING_BANK, PayoutState.APPROVED)
@@ -186,8 +190,19 @@ def fail_payout(ctx: Context, payout: PayoutId) -> bool:
     sent_on = compute_day(row.sent, ctx.environment.utc_offset_seconds)
     if newest is None or newest.day <= sent_on:
         fail(PayoutError.NO_LATER_STATEMENT, "bank.later_statement")
+    if get_rules(ctx).payout_debits:
+        if (item := find_open_debit(ctx.view, row)) is not None:
+            fail(BankControlError.DEBIT_OPEN, "bank.open_debit", None, item)
+        if has_held_debit(ctx.view, row):
+            fail(BankControlError.DEBIT_OPEN, "bank.held_debit", None, row.amount)
     payouts.fail(ctx, payout)
     return True
+
+
+def has_held_debit(view: View, payout: Payout) -> bool:
+    """Return whether a connector has reported a debit of a sent pay-out's amount that is not posted yet."""
+    rows = [held.row for held in list_held(view, payout.account)]
+    return any(row.amount == -payout.amount and row.day >= compute_first_day(payout) for row in rows)
 
 
 @query(ID)

@@ -36,6 +36,11 @@ class BankRules(RuleSet, contract=37):
         "A connector can post up to the review limit until two officers reconcile its account. Two officers "
         "also confirm the balance of a token account.",
     )
+    payout_debits = since(
+        2,
+        "A pay-out cannot be declared failed while an unexplained debit has its amount.",
+        "A connector settles its own pay-out against the unexplained debit that has its receipt.",
+    )
     identified_payees = since(
         2,
         "Pay-outs go only to present and former members, verified applicants, and payees whom two officers "

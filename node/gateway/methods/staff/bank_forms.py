@@ -35,7 +35,7 @@ class BankTarget(Form):
 class SuggestedTarget(Form):
     """A target for an assignment.
 
-    `reason` is statement, reference, account, phone, name, number, transit or reversal.
+    `reason` is statement, reference, account, phone, name, number, transit, payout or reversal.
     """
 
     target: str

@@ -10,7 +10,7 @@ from node.backoffice.bank.assignments import TARGETS_MAX, plan_assignment
 from node.backoffice.bank.matching import list_open_items
 from node.backoffice.bank.payer_notes import PayerNotes
 from node.backoffice.bank.progress import map_pending_assignments
-from node.backoffice.bank.suggestions import suggest
+from node.backoffice.bank.suggestions import AwaitedDebits, suggest
 from node.backoffice.controls.moved_dates import list_recent
 from node.backoffice.directory.reading import find_member_number
 from node.backoffice.payroll.open_items import explain_open_item
@@ -132,12 +132,13 @@ async def get_open_items(call: Call, params: OpenItemsParams) -> OpenItems:
         for number, item in waiting:
             in_transit[item.left] += [number] if item.open_class == Chart.IN_TRANSIT else []
         notes, payers = PayerNotes(call.service.directory.open_files(view)), open_payers(call, view, index)
+        debits = AwaitedDebits(view)
         listed, moved = [], write_moved(call, view, list_recent(view, params.asset, today))
         for number, item in sorted(waiting, key=lambda one: (one[1].day, one[0]))[params.offset :][
             :ITEMS_MAX
         ]:
             said = notes.find(item)
-            suggested = suggest(view, item, said, payers, in_transit[-item.left])
+            suggested = suggest(view, item, said, payers, in_transit[-item.left], debits)
             party, party_account, text = (
                 "; ".join(dict.fromkeys(filter(None, [getattr(note, field) for note in said])))
                 for field in ("party", "party_account", "text")

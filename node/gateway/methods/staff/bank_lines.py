@@ -7,7 +7,7 @@ from node.backoffice.bank.batches import Draft, Line
 from node.backoffice.bank.matching import list_open_items
 from node.backoffice.bank.payer_notes import make_note
 from node.backoffice.bank.payers import Payers
-from node.backoffice.bank.suggestions import SUGGESTIONS_MAX, suggest
+from node.backoffice.bank.suggestions import SUGGESTIONS_MAX, AwaitedDebits, suggest
 from node.client.json_values import to_hex
 from node.common.i18n.message import _
 from node.common.journal.postings import format_day
@@ -49,6 +49,7 @@ class LineWriter:
 
     def __init__(self, call: Call, view: View, draft: Draft, payers: Payers) -> None:
         self._call, self._view, self._draft, self._payers = call, view, draft, payers
+        self._debits = AwaitedDebits(view)
         targets = {line.match.target for line in draft.lines}
         cleared = {target.number for target in targets if target.kind == TargetKind.TRANSIT}
         reversed_keys = {target.original for target in targets}
@@ -90,7 +91,9 @@ class LineWriter:
     def _suggest(self, place: int, line: Line) -> list[SuggestedTarget]:
         view, opposite = self._view, -line.piece.amount
         item, note = make_open_item(view, self._draft.account, line), make_note(line.key, line.piece)
-        suggested = suggest(view, item, [note], self._payers, self._in_transit.get(opposite, []))
+        suggested = suggest(
+            view, item, [note], self._payers, self._in_transit.get(opposite, []), self._debits
+        )
         earlier = [self._draft.lines[at] for at in self._reversible.get(opposite, []) if at < place]
         return [
             *[write_suggestion(self._call, view, item, one) for one in suggested],

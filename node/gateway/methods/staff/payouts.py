@@ -42,6 +42,7 @@ class PayoutLine(PayoutSummary):
     """A pay-out under way. `isReady`: it can be sent. `canFail`: two officers can declare it failed.
 
     `isSepa`: it is a SEPA credit transfer, which should share a batch only with others.
+    `debit` is an open item that has its amount, or that of its batch.
     """
 
     owner: str
@@ -49,6 +50,7 @@ class PayoutLine(PayoutSummary):
     is_sepa: bool
     can_fail: bool
     failure: PayoutApproval | None
+    debit: int | None
 
 
 class PayoutOpenBatch(Form):
@@ -102,6 +104,7 @@ def _write_lines(call: Call, lines: list[Line]) -> list[PayoutLine]:
             is_sepa=line.is_sepa,
             can_fail=line.can_fail,
             failure=_write_approval(call, line.failure),
+            debit=line.debit,
         )
         for line in lines
     ]

@@ -35,6 +35,7 @@ const approve = ({ request, versions }, wanted, slip) =>
   act([['controls.approve', { request, hash: sha256(encodeProgram([wanted], versions)) }]], slip);
 
 function failButton(line) {
+  if (line.debit) return h('a', { href: `#bank/items/${line.debit}` }, t('payouts.debit'));
   const slip = slipOf('fail', { reference: line.reference, sum: price(line.amount), who: personText(line.owner) });
   if (line.failure?.eligible.includes(me.address))
     return signButton(t('payouts.fail.confirm'), () => approve(line.failure, failureOf(line), slip), 'link');
@@ -42,7 +43,7 @@ function failButton(line) {
   return line.canFail && mayPrepare() && signButton(t('payouts.fail'), () => act([failureOf(line)], slip), 'link');
 }
 
-function lineList(id, title, lines) {
+export function lineList(id, title, lines) {
   const isStuck = (one) => ['requested', 'approved'].includes(one.state) && !one.isReady;
   const state = (one) => t(isStuck(one) ? 'payouts.stuck' : `payouts.state.${one.state}`);
   const tone = (one) => (isStuck(one) ? 'warn' : (TONES[one.state] ?? 'bad'));

@@ -1,0 +1,32 @@
+"""Debits that no reference has matched, and the pay-outs under way whose debits they may be."""
+
+from protocol.contracts.bank.payout_entries import list_named
+from protocol.contracts.bank.payout_records import AWAITING_BANK, Payout, PayoutState
+from protocol.contracts.bank.records import ITEMS, OPEN_ITEMS, Target, TargetKind, get_item
+from protocol.contracts.ledger.chart import Chart
+from protocol.money import SECONDS_PER_DAY
+from protocol.vm.view import View
+
+
+def compute_first_day(payout: Payout) -> int:
+    """Compute the first day that the debit of a sent pay-out can have, whatever the bank's time zone."""
+    return payout.sent // SECONDS_PER_DAY - 1
+
+
+def list_batch_debits(view: View, batch: int) -> list[int]:
+    """List the amounts that one debit for a batch can have: without its released pay-outs, and with them."""
+    rows = [row for _, row in list_named(view, Target(TargetKind.PAYOUT_BATCH, batch))] if batch else []
+    waiting = sum([row.amount for row in rows if row.state in AWAITING_BANK])
+    released = sum([row.amount for row in rows if row.state in (PayoutState.FAILED, PayoutState.RETURNED)])
+    return list(dict.fromkeys([waiting, waiting + released])) if waiting else []
+
+
+def find_open_debit(view: View, payout: Payout) -> int | None:
+    """Return the oldest unexplained debit that has the amount of a sent pay-out, or that of its batch."""
+    amounts = [payout.amount, *list_batch_debits(view, payout.batch)]
+    start = (compute_first_day(payout), 0)
+    for *_, number in ITEMS.scan_index(view, OPEN_ITEMS, payout.asset, Chart.UNEXPLAINED_DEBITS, after=start):
+        item = get_item(view, number)
+        if item.account == payout.account and -item.left in amounts:
+            return int(number)
+    return None

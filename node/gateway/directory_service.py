@@ -56,11 +56,23 @@ class DailyQuota:
         Raises:
             RpcFailure: the quota's slug.
         """
-        earlier = self._done.get(member, {})
-        recent = {done: time for done, time in earlier.items() if now < time + SECONDS_PER_DAY}
-        if thing not in recent and len(recent) >= self._limit:
-            raise RpcFailure(self._slug, limit=self._limit)
+        if thing not in (recent := self._list_recent(member, now)):
+            self.check(member, now)
         self._done[member] = {thing: now} | recent
+
+    def check(self, member: Address, now: int) -> None:
+        """Check that something more could be counted.
+
+        Raises:
+            RpcFailure: the quota's slug.
+        """
+        if len(self._list_recent(member, now)) >= self._limit:
+            raise RpcFailure(self._slug, limit=self._limit)
+
+    def _list_recent(self, member: Address, now: int) -> dict[str, int]:
+        return {
+            done: time for done, time in self._done.get(member, {}).items() if now < time + SECONDS_PER_DAY
+        }
 
 
 class UploadQuota:

@@ -11,13 +11,18 @@ import asyncio
 import random
 import time
 from collections.abc import Callable, Iterator
+from contextlib import suppress
 from dataclasses import dataclass, replace
 from typing import Any
 
+from node.backoffice.payroll.schedule_file import read_schedule
+from node.client.lists.list_file import Payees, read_payments
 from node.client.statements.model import Options
 from node.client.statements.reading import read_statements
+from node.client.transactions import Asset
 from node.common.ipc.framing import FrameReader
 from node.common.ipc.messages import decode_message as decode_ipc
+from node.common.spreadsheets.sheets import Unreadable
 from node.daemon.net.frames import FRAME_BYTES_MAX, FrameSplitter
 from node.daemon.net.mux import Mux, MuxLimits
 from node.daemon.net.transport import Channel, PeerFault
@@ -49,18 +54,19 @@ from protocol.errors import Rejected
 from protocol.sync.messages import decode_sync
 from protocol.sync.snapshot_messages import decode_snapshot_message
 from protocol.transition import check_admission
-from protocol.types import EpochNumber, Height, PublicKey, Seconds
+from protocol.types import Address, EpochNumber, Height, PublicKey, Seconds
 from protocol.vm.view import MemoryState
 from tests.fuzz.corpus import GENESIS_HASH, Corpus, build
 from tests.node.client.statements import written
 from tests.node.client.statements.samples import SAMPLES
+from tests.node.common.saved_tables import KINDS, pack, save
 from tests.planted_faults import fail_on_faults
 
 fail_on_faults()  # or a fault would pass for a refusal
 
 INPUT_CPU_MS_MAX = 10.0
 FILE_CPU_MS_MAX = 500.0
-"""For a statement, which an officer uploads and whose encoding and layout have to be found."""
+"""For a file, which an officer uploads and whose encoding and layout have to be found."""
 SLOW_TRIES = 3
 CUTS_OF_A_STREAM = 3
 
@@ -151,7 +157,36 @@ def _statement(data: bytes) -> object:
 def _list_statements() -> tuple[bytes, ...]:
     samples = [*sorted(SAMPLES.glob("invented/*")), SAMPLES / "payroll/bank-04-12.csv"]
     texts = [write(3) for kind, write in written.WRITERS.items() if kind != "xlsx"]
-    return (*texts, *(path.read_bytes() for path in samples))
+    sides = (
+        "Period,2027-03-01,2027-03-31\nDate,Amount,D/K,Balance\n"
+        "2027-03-16,9.00,K,9.00\n2027-03-17,5.00,D,4.00\nX,4.00\n"
+    )
+    return (*texts, sides.encode(), *(path.read_bytes() for path in samples))
+
+
+def _list_archives() -> tuple[bytes, ...]:
+    files = {"a/1.xml": written.write_camt(2), "2.csv": written.write_csv(2), "3.xlsx": written.write_xlsx(2)}
+    return pack(files), pack(files, compression=0), pack({"1.sta": written.write_mt940(1)})
+
+
+def _table(data: bytes) -> object:
+    """Read a file as a payment list and as a payroll schedule, with and without named columns."""
+    asset, payee = Asset(1, "KES", 2), Address(bytes(20))
+    payees = Payees(lambda numbers: dict.fromkeys(numbers, payee), lambda _: [], lambda _: payee)
+    for columns in ((), ("staff", "name", "amount", "amount")):
+        with suppress(Unreadable):
+            read_schedule("", data, asset, columns)
+    with suppress(Unreadable):
+        return read_payments("", data, asset, payees)
+    return None
+
+
+def _list_tables() -> tuple[bytes, ...]:
+    texts = (
+        'Pay\nMember No,Name,Amount KES,Staff No,Code\n1,Ada,"1,200.50",T1,A\n2,Bo,7,T1,B\nTotal,,1207.50\n',
+        "Staff No,Name,Loan,Savings\nT1,Ada,5.00,\nT2,Bo,1.00,2.00\nT2 Total,,1.00,2.00\nJumla,,6.00,2.00\n",
+    )
+    return (*[text.encode() for text in texts] * 4, *(save(texts[0], kind, (3,)) for kind in KINDS))
 
 
 class _Rpc:
@@ -190,6 +225,8 @@ def targets(corpus: Corpus) -> dict[str, tuple[Target, tuple[bytes, ...]]]:
         "mux": (_mux, corpus.mux),
         "rpc": (_Rpc(), corpus.rpc),
         "statement": (_statement, _list_statements()),
+        "archive": (_statement, _list_archives()),
+        "table": (_table, _list_tables()),
     }
 
 
@@ -211,7 +248,7 @@ def run(inputs: int, seed: int, only: str | None = None) -> Report:
 
 def _feed(name: str, target: Target, data: bytes, report: Report) -> Finding | None:
     report.inputs += 1
-    spent_ms = limit_ms = FILE_CPU_MS_MAX if name == "statement" else INPUT_CPU_MS_MAX
+    spent_ms = limit_ms = FILE_CPU_MS_MAX if name in ("statement", "archive", "table") else INPUT_CPU_MS_MAX
     for _ in range(SLOW_TRIES):
         began = time.process_time()
         try:

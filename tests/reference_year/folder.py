@@ -9,11 +9,11 @@ from zoneinfo import ZoneInfo
 
 from node.backoffice.founding.locale_defaults import usual_decimals
 from node.backoffice.importer.opening_balances import count_days
-from node.client.lists.headings import load_sheets
 from node.common.errors import OperationError
 from node.common.spreadsheets import numbers
 from node.common.spreadsheets.dates import CERTAIN, read_day
-from node.common.spreadsheets.sheets import Unreadable, get_cell, show
+from node.common.spreadsheets.lists import load_sheets
+from node.common.spreadsheets.sheets import Unreadable, get_cell, show, unwrap
 from node.common.toml_file import read_toml_file
 
 _OF_MEMBER = ("member", "account", "amount")
@@ -160,7 +160,7 @@ class _Row(dict):
 
 def _read_text(cell):
     """Drop stray spaces, and the `.0` that some programs add to a member's number."""
-    return re.sub(r"^(\d+)\.0$", r"\1", " ".join(numbers.unwrap(show(cell)).split()))
+    return re.sub(r"^(\d+)\.0$", r"\1", " ".join(unwrap(show(cell)).split()))
 
 
 def _read_rows(path, required, optional, terms):

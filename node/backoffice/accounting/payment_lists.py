@@ -4,19 +4,20 @@ What was paid under its reference is read from the books, so the same file can b
 """
 
 from collections import Counter
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Mapping
 from functools import partial
 from itertools import islice
-from typing import Final, NamedTuple
+from typing import Final, Literal, NamedTuple
 
+from node.backoffice.directory.search import compare_names
 from node.backoffice.risk.day_balances import Books
 from node.client.lists.checks import ENTRIES_SEARCHED_MAX
-from node.client.lists.lines import Line
+from node.client.lists.lines import Line, say_other_name
 from node.client.lists.list_file import Payees, read_payments
 from node.client.transactions import Asset
 from node.common.i18n.message import Message, _
 from node.common.journal.postings import Posting, class_of, owner_of
-from node.common.spreadsheets.cell_refs import printable
+from node.common.spreadsheets.cell_refs import quote
 from node.common.spreadsheets.sheets import Unreadable
 from protocol.contracts.assets.records import get_asset
 from protocol.contracts.ledger.accounts import CLOSED, FROZEN_IN, account_key, get_account
@@ -35,25 +36,38 @@ class Batch(NamedTuple):
         paid: the rows that have been paid under its reference; `left` are all others that can be paid.
         problems: the number of each bad row with the reason.
         others: how many payments under that reference the list does not have.
+        unchecked: how many of those left have no name that the directory confirms.
     """
 
     paid: list[Line]
     left: list[Line]
     problems: list[tuple[int, Message]]
     others: int
+    unchecked: int
 
 
 def check_batch(
-    books: Books, payer: Address, asset: int, name: str, data: bytes, made: Counter[tuple[Address, int]]
+    books: Books,
+    payer: Address,
+    asset: int,
+    name: str,
+    data: bytes,
+    made: Counter[tuple[Address, int]],
+    names: Mapping[Address, str],
 ) -> Batch:
     """Read a file, and set aside the rows that are among the payments that were `made`.
+
+    Args:
+        names: of the member directory.
 
     Raises:
         Unreadable: the file as a whole is no list, is empty, or is too long.
     """
     row, made = get_asset(books.view, asset), made.copy()
-    payees = Payees(partial(_find_members, books.view), _refuse_payee)
-    lines, problems = read_payments(name, data, Asset(asset, row.symbol, row.decimals), payees)
+    payees = Payees(
+        partial(_find_members, books.view), partial(_check_names, books.view, names), _refuse_payee
+    )
+    lines, problems, unchecked = read_payments(name, data, Asset(asset, row.symbol, row.decimals), payees)
     if not 0 < len(lines) + len({number for number, __ in problems}) <= BATCH_ROWS_MAX:
         text = _("a list must have 1 to {most:,} rows", most=BATCH_ROWS_MAX)
         raise Unreadable("file.kind", text)
@@ -66,7 +80,8 @@ def check_batch(
             problems.append((line.row, why))
         else:
             left.append(line)
-    return Batch(paid, left, sorted(problems, key=lambda one: one[0]), made.total())
+    problems.sort(key=lambda one: one[0])
+    return Batch(paid, left, problems, made.total(), sum(line.row in unchecked for line in left))
 
 
 def count_payments(
@@ -92,8 +107,20 @@ def _find_members(view: View, numbers: list[int]) -> dict[int, Address]:
     return {number: member.account for number in numbers if (member := find_member(view, number))}
 
 
+def _check_names(
+    view: View, names: Mapping[Address, str], named: list[tuple[int, str]]
+) -> list[Literal[True] | Message | None]:
+    accounts = _find_members(view, [member for member, __ in named])
+    verdicts: list[Literal[True] | Message | None] = []
+    for member, written in named:
+        known = names.get(accounts[member], "")
+        agrees = compare_names(known, written)
+        verdicts.append(say_other_name(member, known, written) if agrees is False else agrees)
+    return verdicts
+
+
 def _refuse_payee(cell: str) -> Message:
-    return _("{text} is not a member number", text=repr(printable(cell[:40])))
+    return _("{text} is not a member number", text=quote(cell))
 
 
 def _find_refusal(view: View, payer: Address, payee: Address, asset: int) -> Message | None:

@@ -7,7 +7,7 @@ from typing import Final, NamedTuple
 
 from node.backoffice.bank.pieces import Piece, convert_amount, convert_day, make_piece, refuse_statement
 from node.client.statements.model import Options, Reading, Statement
-from node.client.statements.reading import read_statements
+from node.client.statements.reading import read_download
 from node.common.i18n.message import _
 from node.common.journal.postings import format_day
 from protocol.contracts.bank.keys import digest_number, key_by_receipt
@@ -72,13 +72,7 @@ class Expected(NamedTuple):
 
 def read_files(files: Iterable[bytes], options: Options, account: Expected, closing: int | None) -> Download:
     """Read and join files as `join_files` does. The account's currency counts where nothing names one."""
-    readings = []
-    for data in files:
-        reading = read_statements(data, options)
-        if options.currency is None and any(problem.code == "currency" for problem in reading.problems):
-            reading = read_statements(data, replace(options, currency=account.symbol.upper()))
-        readings.append(reading)
-    return join_files(readings, account, closing)
+    return join_files(read_download(files, options, account.symbol.upper()), account, closing)
 
 
 def join_files(readings: Sequence[Reading], account: Expected, closing: int | None = None) -> Download:

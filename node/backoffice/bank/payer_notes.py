@@ -4,7 +4,7 @@ These never reach the chain. They are attachments in the co-op's own file of the
 commitments the batch names after the digests of its files.
 """
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from itertools import islice
 from typing import Final
 
@@ -16,11 +16,12 @@ from node.backoffice.directory.items import ATTACHMENT_BYTES_MAX, Document
 from node.backoffice.directory.reading import Files, find_document
 from protocol.contracts.bank.records import BATCHES, ENTRIES, FILES_MAX, STATEMENTS, Item, Target
 from protocol.contracts.directory.records import COOP, EntryKind
+from protocol.crypto import sha256
 from protocol.vm.records import shape_of
 
 TOPIC: Final = "bank statement"
 STATEMENT_FILES_MAX: Final = FILES_MAX // 2
-"""Files of one batch. The other half of its digests is for these attachments."""
+"""Digests of statement files that a batch names. The other half is for these attachments."""
 FIELD_CHARS_MAX: Final = 300
 """Of a longer name or text, the beginning is kept."""
 _BATCHES_SEARCHED: Final = 3
@@ -42,6 +43,11 @@ class PayerNote(msgspec.Struct, frozen=True, array_like=True):
         return (
             Target(*self.assigned) if self.assigned and shape_of(Target).kind.holds(self.assigned) else None
         )
+
+
+def name_files(digests: Sequence[bytes]) -> tuple[bytes, ...]:
+    """Return the digests that a batch names: those of its files, or for many the hash of all, sorted."""
+    return tuple(digests) if len(digests) <= STATEMENT_FILES_MAX else (sha256(b"".join(sorted(digests))),)
 
 
 def make_note(key: bytes, piece: Piece, target: Target | None = None) -> PayerNote:

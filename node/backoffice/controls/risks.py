@@ -179,7 +179,7 @@ GIVES_NOTHING: Final = {
     ),
     "It keeps a record, and moves no money.": (
         "assets.confirm_attestation audit.answer audit.end audit.engage audit.raise audit.settle auth.open "
-        "bank.approve_payee controls.restore_letter "
+        "bank.approve_payee bank.set_reading_options controls.restore_letter "
         "bank.make_deduction_list credit.answer directory.add_record directory.detach directory.erase "
         "directory.propose_contacts directory.set_identity directory.set_pepper lending.give_reason "
         "members.apply members.certify members.reactivate sched.retry surplus.note voting.be_clerk"

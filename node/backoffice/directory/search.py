@@ -46,6 +46,7 @@ _LETTERS: Final = str.maketrans(
     | dict.fromkeys("-,.\u00b7", " ")
 )
 """Letters that do not decompose; apostrophes, as in Ng'ang'a; and what separates words."""
+_TITLES: Final = ("mr", "mrs", "ms", "miss", "dr", "prof", "rev")
 _MEMBER_NUMBER: Final = re.compile(r"(?:m[ -]?)?([0-9]{1,9})", re.IGNORECASE)
 _CODE: Final = re.compile(r"[^\W_]+(?:[ ./-]+[^\W_]+)*")
 
@@ -56,6 +57,33 @@ def split_words(text: str) -> list[str]:
         bare = [char for char in unicodedata.normalize("NFKD", text) if not unicodedata.combining(char)]
         text = unicodedata.normalize("NFC", "".join(bare))
     return text.casefold().translate(_LETTERS).split()
+
+
+def compare_names(known: str, written: str) -> bool | None:
+    """Return whether two names are one person's, or None if one says too little, as a surname alone does.
+
+    Every word of the shorter name must be in the other, in any order, or be its initial. A shared surname is
+    not enough, since relatives often have neighbouring numbers.
+    """
+    few, many = sorted(
+        ([one for one in split_words(name) if one not in _TITLES] for name in (known, written)), key=len
+    )
+    if not few:
+        return None
+    if "".join(few) == "".join(many):
+        return True
+    initials = []
+    for word in few:
+        if word in many:
+            many.remove(word)
+        else:
+            initials.append(word)
+    for word in initials:
+        fitting = [one for one in many if one[0] == word[0] and 1 in (len(one), len(word))]
+        if not fitting:
+            return False
+        many.remove(fitting[0])
+    return True if len(few) > max(1, len(initials)) else None
 
 
 def read_member_number(text: str) -> int | None:

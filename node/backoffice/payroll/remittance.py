@@ -7,7 +7,7 @@ sorted or saved.
 from collections.abc import Iterator
 from typing import Literal, NamedTuple, TypeAlias
 
-from node.backoffice.directory.search import split_words
+from node.backoffice.directory.search import compare_names
 from node.backoffice.payroll import schedule_file
 from node.backoffice.payroll.deduction_list import Asked
 from node.backoffice.payroll.staff_numbers import Employee, fold_staff_number, group_by_staff_number
@@ -69,8 +69,7 @@ def match_schedule(
 
 def _compare(employee: Employee, row: schedule_file.Deduction, asked: int) -> Iterator[Finding]:
     facts = (employee.member, employee.staff_number, employee.name, row.name, asked, row.amount)
-    own, theirs = split_words(employee.name), split_words(row.name)
-    if own and theirs and "".join(own) != "".join(theirs) and set(own).isdisjoint(theirs):
+    if compare_names(employee.name, row.name) is False:
         yield Finding("name", *facts)
     if row.amount != asked:
         yield Finding("short" if row.amount < asked else "excess", *facts)

@@ -1,46 +1,62 @@
-"""Read an employer's remittance schedule from a CSV file or a workbook: a staff number and an amount a row.
+"""Read an employer's remittance schedule from a CSV file or a workbook: staff numbers and amounts.
 
 A row with an amount is a deduction, a correct total or a problem, so none is dropped. Titles, repeated
 headings and remarks have no amount.
 """
 
-from collections.abc import Iterator
+import re
+from collections.abc import Sequence
+from itertools import pairwise
 from typing import Final, NamedTuple
 
 from node.backoffice.payroll.staff_numbers import fold_staff_number, is_staff_number
-from node.client.lists.amounts import Amounts
-from node.client.lists.headings import Ranks, find_column, load_sheets, names_currency, split_heading
-from node.client.lists.list_file import HEAD_ROWS, check_amount_heading
 from node.client.transactions import Asset
 from node.common.amounts import format_amount
 from node.common.i18n.message import Message, _
-from node.common.spreadsheets import numbers
-from node.common.spreadsheets.cell_refs import printable
-from node.common.spreadsheets.sheets import Cell, Row, Sheet, Unreadable, get_cell, show
+from node.common.spreadsheets import lists
+from node.common.spreadsheets.cell_refs import quote
+from node.common.spreadsheets.headings import (
+    HEAD_ROWS_MAX,
+    Ranks,
+    find_column,
+    fold,
+    fold_label,
+    name_columns,
+    split_heading,
+)
+from node.common.spreadsheets.lists import Layout, ListRows
+from node.common.spreadsheets.numbers import is_damaged, is_number
+from node.common.spreadsheets.sheets import Cell, Row, Sheet, Unreadable, get_cell, read_cell
+from node.common.spreadsheets.totals import is_total_label
 
-_WHOSE: Final = ("staff", "payroll", "employee", "personal", "personnel", "pf", "p/", "p/f", "emp", "tsc")
+COLUMN_NAMES: Final = ("staff", "name", "amount", "currency")
+"""What `--columns` may call a column."""
+
+_WHOSE: Final = ("staff", "payroll", "employee", "personal", "personnel", "pf", "p", "emp", "tsc")
 _STAFF: Final[Ranks] = (
     (
-        *[f"{whose}{word}" for whose in _WHOSE for word in ("number", "no", "num", "id", "#", "code")],
+        *[f"{whose}{word}" for whose in _WHOSE for word in ("number", "no", "num", "id", "code")],
         *("工号", "职工号", "员工号", "职工编号", "员工编号", "人员编号"),
     ),
 )
 _AMOUNT: Final[Ranks] = (
     ("amountdeducted", "deducted", "amountremitted", "remitted", "实扣金额", "实扣"),
-    ("total", "totalamount", "totaldeduction", "totaldeductions", "合计", "总计", "代扣合计"),
-    ("amount", "deduction", "deductions", "deductionamount", "金额", "代扣金额", "扣款金额"),
+    (
+        *("total", "totalamount", "totaldeduction", "totaldeductions", "合计", "总计", "代扣合计"),
+        *("amount", "deduction", "deductions", "deductionamount", "金额", "代扣金额", "扣款金额"),
+    ),
 )
-_NAME: Final[Ranks] = (
-    ("employeename", "staffname", "员工姓名", "职工姓名"),
-    ("name", "names", "fullname", "姓名"),
-)
-_CURRENCY: Final[Ranks] = (("currency", "币种", "货币"),)
-_TOTAL: Final = ("total", "totals", "grandtotal", "totalamount", "sum", "合计", "总计")
-_SUBTOTAL: Final = ("subtotal", "pagetotal", "小计", "本页合计")
+"""A column that says what was deducted comes first. Between a total and an amount only the employer knows."""
+_PARTS: Final = (
+    "loan", "loans", "loanrepayment", "interest", "savings", "deposits", "shares", "sharecapital",
+    "贷款", "还款", "利息", "存款", "股金",
+)  # fmt: skip
+_SERIAL: Final = ("no", "sn", "sno", "srno", "serial", "serialno", "序号")
+_NO_MONEY: Final = re.compile(r".*(?:no|number|id|code|month|year|period|date|号|月份|日期)|sn|serial")
 
 
 class Deduction(NamedTuple):
-    """What an employer has deducted from one employee, with its row in the file."""
+    """What an employer has deducted from one employee, with their first row in the file."""
 
     row: int
     staff_number: str
@@ -48,141 +64,192 @@ class Deduction(NamedTuple):
     amount: int
 
 
-class _Layout(NamedTuple):
-    """The place of the headings among a sheet's rows, and the columns."""
-
-    head: int
-    staff: int
-    amount: int
-    name: int | None
-    currency: int | None
-
-
-def read_schedule(name: str, data: bytes, asset: Asset) -> tuple[list[Deduction], list[tuple[int, Message]]]:
+def read_schedule(
+    name: str, data: bytes, asset: Asset, columns: Sequence[str] = ()
+) -> tuple[list[Deduction], list[tuple[int, Message]]]:
     """Return the deductions of a file that are above zero, and its bad rows, each with the reason.
+
+    Args:
+        columns: what each column holds, from the left. Without them, the headings say it.
 
     Raises:
         Unreadable: the file as a whole cannot be read as a schedule.
     """
-    sheets = load_sheets(name, data, (*_STAFF, *_AMOUNT, *_NAME))
-    found = [(sheet, layout) for sheet in sheets if (layout := _find_layout(sheet, asset))]
-    if len(found) > 1:
-        raise Unreadable("file.kind", _("several sheets have deductions; save each in a file of its own"))
-    if not found:
-        raise Unreadable("file.kind", _("it needs a row of headings with `staff number` and `amount`"))
-    rows = _Rows(*found[0], asset)
-    deductions = list(rows.read())
-    if not deductions and not rows.problems:
+    lacking = _(
+        "it needs a row of headings with `staff number` and `amount`. Otherwise name its columns from the "
+        "left, for example with --columns staff,name,skip,amount,amount"
+    )
+    given = name_columns(columns, COLUMN_NAMES, ("name", "amount"))
+    if columns and not {"staff", "amount"} <= given.keys():
+        raise Unreadable("file.columns", lacking)
+    sheets = lists.load_sheets(name, data, (*_STAFF, *_AMOUNT, _PARTS))
+    found = (
+        (sheet, _apply_given(sheet, given, len(columns)) if columns else _find_layout(sheet))
+        for sheet in sheets
+    )
+    rows = ListRows(*lists.choose_sheet(found, lacking), asset.symbol, asset.decimals)
+    rows.check_headings(is_code_checked=not columns)
+    schedule = _Schedule(rows, asset.decimals)
+    deductions = schedule.read()
+    if not deductions and not schedule.problems:
         raise Unreadable("file.kind", _("it has headings, but no deductions"))
-    return deductions, rows.problems
+    return deductions, schedule.problems
 
 
-def _find_layout(sheet: Sheet, asset: Asset) -> _Layout | None:
-    for at, row in enumerate(sheet.rows[:HEAD_ROWS]):
-        names = [split_heading(show(cell))[0] for cell in row]
-        staff = find_column(names, _STAFF)
-        if staff is None or (amount := _find_amounts(names)) is None:
-            continue
-        check_amount_heading(show(row[amount]), asset)
-        return _Layout(at, staff, amount, find_column(names, _NAME), find_column(names, _CURRENCY))
+def _apply_given(sheet: Sheet, given: dict[str, list[int]], width: int) -> Layout | None:
+    """Return the layout that begins with the first row that can be a deduction."""
+    (staff,), amounts = given["staff"], tuple(given["amount"])
+    for at, row in enumerate(sheet.rows[:HEAD_ROWS_MAX]):
+        cells = [get_cell(row, column) for column in amounts]
+        is_numbered = _has_digit(get_cell(row, staff)) and any(map(_has_digit, cells))
+        if is_numbered or any(is_number(cell) or is_damaged(cell) for cell in cells):
+            names, (currency,) = tuple(given.get("name", ())), given.get("currency", [None])
+            return Layout(at, staff, amounts, names, currency, max(width, len(row)))
     return None
 
 
-def _find_amounts(names: list[str]) -> int | None:
-    """Prefer a column that says what was deducted. Between a total and an amount, only the employer knows."""
-    deducted, total, amount = _AMOUNT
-    return find_column(names, (deducted, (*total, *amount)))
+def _find_layout(sheet: Sheet) -> Layout | None:
+    """Return the layout with a column of amounts, or else with one for each kind of deduction."""
+    if layout := lists.find_layout(sheet, _STAFF, _AMOUNT):
+        return layout
+    for at, row in enumerate(sheet.rows[:HEAD_ROWS_MAX]):
+        headings = list(map(split_heading, row))
+        parts = tuple(column for column, one in enumerate(headings) if one.bare in _PARTS)
+        if not parts or (staff := find_column([one.name for one in headings], _STAFF)) is None:
+            continue
+        for column, heading in enumerate(headings):
+            is_known = column in (staff, *parts) or _NO_MONEY.fullmatch(heading.name)
+            cells = (get_cell(one, column) for one in sheet.rows[at + 1 :])
+            if not is_known and any(is_number(cell) and _has_digit(cell) for cell in cells):
+                text = _(
+                    "it has no total, and the column {heading} may be a deduction too. Name the columns from "
+                    "the left, for example with --columns staff,name,skip,amount,amount",
+                    heading=quote(read_cell(row[column])),
+                )
+                raise Unreadable("file.columns", text)
+        return lists.make_layout(sheet, at, staff, parts)
+    return None
 
 
-class _Rows:
-    """Reads the rows of one sheet, and collects their problems."""
+class _Schedule:
+    """Adds up the rows of each employee, and collects the problems."""
 
-    def __init__(self, sheet: Sheet, layout: _Layout, asset: Asset) -> None:
-        self._sheet, self._layout, self._asset = sheet, layout, asset
-        self._head, self._rows = sheet.rows[layout.head], sheet.rows[layout.head + 1 :]
-        self._amounts = Amounts([get_cell(row, layout.amount) for row in self._rows], asset, sheet.separator)
-        self._seen: dict[str, int] = {}
+    def __init__(self, rows: ListRows, decimals: int) -> None:
+        self._rows, self._layout, self._decimals = rows, rows.layout, decimals
+        self._found: dict[str, Deduction] = {}
+        self._seen: dict[tuple[str, str], int] = {}
+        self._not_telling = {
+            rows.layout.person,
+            *rows.layout.amounts,
+            *rows.layout.names,
+            *self._list_serials(),
+        }
         self._total = self._subtotal = 0
         self._is_summed = False
         self.problems: list[tuple[int, Message]] = []
 
-    def read(self) -> Iterator[Deduction]:
-        """Yield the deductions."""
-        layout = self._layout
-        for number, row in zip(self._sheet.numbers[layout.head + 1 :], self._rows, strict=True):
-            staff, cell = numbers.unwrap(show(get_cell(row, layout.staff))), get_cell(row, layout.amount)
-            if row == self._head or self._is_remark(row, staff, cell):
+    def read(self) -> list[Deduction]:
+        """Return a deduction for each employee who has any."""
+        for at, number, row in self._rows.walk():
+            staff = self._rows.read_person(row)
+            if self._is_remark(row, staff):
                 continue
-            amount = 0 if _is_zero(cell) else self._amounts.read(cell)
-            if problem := self._check_cells(row):
-                self.problems.append((number, problem))
-            elif isinstance(amount, Message):
-                self.problems.append((number, amount))
-            elif not _has_digit(staff) and (label := _find_label(row, staff)):
-                self._check_total(number, amount, is_subtotal=label in _SUBTOTAL)
+            amount = self._rows.check_row(number, row) or self._read_amount(at, row)
+            if isinstance(amount, Message):
+                problem: Message | None = amount
+            elif (whose := self._find_total(row, staff, amount)) is not None:
+                problem = self._check_total(amount, whose)
             else:
-                self._total, self._subtotal = self._total + amount, self._subtotal + amount
-                if problem := self._check_staff_number(number, staff):
-                    self.problems.append((number, problem))
-                elif amount:
-                    name = "" if layout.name is None else show(get_cell(row, layout.name))
-                    yield Deduction(number, staff, printable(name[:100]), amount)
+                problem = self._add(number, row, staff, amount)
+            if problem:
+                self.problems.append((number, problem))
+        return [one for one in self._found.values() if one.amount]
 
-    def _is_remark(self, row: Row, staff: str, cell: Cell) -> bool:
+    def _list_serials(self) -> list[int]:
+        """List the columns that only count the rows, and so do not tell two deductions apart."""
+        rows = [row for __, __, row in self._rows.walk() if _has_digit(self._rows.read_person(row))]
+
+        def counts(column: int) -> bool:
+            texts = (read_cell(get_cell(row, column)).rstrip(".")[:9] for row in rows)
+            return all(a.isdecimal() and b.isdecimal() and int(b) == int(a) + 1 for a, b in pairwise(texts))
+
+        columns = range(max(map(len, rows), default=0))
+        return [
+            one
+            for one in columns
+            if fold(read_cell(get_cell(self._rows.head, one))) in _SERIAL or counts(one)
+        ]
+
+    def _is_remark(self, row: Row, staff: str) -> bool:
         """Return whether a row is a title or a remark, such as who prepared the schedule."""
-        if numbers.is_number(cell) or numbers.is_damaged(cell):
+        if any(
+            is_number(cell) or is_damaged(cell) or _has_digit(cell) for cell in self._rows.list_amounts(row)
+        ):
             return False
-        is_sentence = len(row) == self._layout.staff + 1 and " " in staff and not staff[-1].isdigit()
-        has_digits = _has_digit(show(cell))
-        return not has_digits and (self._is_summed or is_sentence or not _has_digit(staff))
+        is_sentence = len(row) == self._layout.person + 1 and " " in staff and not staff[-1].isdigit()
+        return self._is_summed or is_sentence or not _has_digit(staff)
 
-    def _check_cells(self, row: Row) -> Message | None:
-        if self._sheet.separator and len(row) > len(self._head):
-            return _("it has more cells than the headings; put an amount with a comma in quotation marks")
-        currency = "" if self._layout.currency is None else show(get_cell(row, self._layout.currency))
-        if not names_currency(currency, self._asset):
-            text = repr(printable(currency[:40]))
-            return _("{text} is not in {currency}", text=text, currency=self._asset.symbol)
-        return None
+    def _read_amount(self, at: int, row: Row) -> int | Message:
+        """Return the amount of a row. An empty cell is 0, unless its content may have been lost."""
+        sheet, columns = self._rows.sheet, self._layout.amounts
+        if len(self._rows.list_amounts(row)) < len(columns):
+            if sheet.may_lack_results:
+                return _("an amount is empty, and may be a formula without a result; enter it, or 0")
+            if sheet.fields and sheet.fields[at] <= min(columns):
+                return _("the amount is missing")
+        return self._rows.read_amount(row, 0)
 
-    def _check_total(self, number: int, amount: int, *, is_subtotal: bool) -> None:
-        expected = self._subtotal if is_subtotal else self._total
-        if amount != expected and not self.problems:
-            said, summed = (format_amount(one, self._asset.decimals) for one in (amount, expected))
-            text = _(
-                "it has no staff number, and {said} is not the total of the rows above, which is {total}",
-                said=said,
-                total=summed,
+    def _find_total(self, row: Row, staff: str, amount: int) -> str | None:
+        """Return the folded staff number whose total a row is: empty for all, and None if it is no total."""
+        words = [cell for cell in row if cell is not None and not is_number(cell)]
+        is_labelled = any(is_total_label(cell) or fold_label(cell) == "totalamount" for cell in words)
+        number, __, last_word = staff.rpartition(" ")
+        if is_total_label(last_word) and fold_staff_number(number) in self._found:
+            return fold_staff_number(number)
+        if _has_digit(staff):
+            return key if is_labelled and (key := fold_staff_number(staff)) in self._found else None
+        if is_labelled or not words:
+            return ""
+        # Under any other label, the sum decides. A name belongs to somebody whose staff number is missing.
+        is_sum = len(self._seen) > 1 and amount == self._total and not self._rows.read_name(row)
+        return "" if is_sum and all(map(_has_digit, self._found)) else None
+
+    def _check_total(self, amount: int, whose: str) -> Message | None:
+        if whose:
+            sums = [self._found[whose].amount]
+        else:
+            sums, self._is_summed, self._subtotal = [self._total, self._subtotal], amount == self._total, 0
+        if amount in sums or self.problems:
+            return None
+        said, total = (format_amount(one, self._decimals) for one in (amount, sums[0]))
+        if whose:
+            return _(
+                "{said} is not the total of this employee's rows, which is {total}", said=said, total=total
             )
-            self.problems.append((number, text))
-        self._subtotal, self._is_summed = 0, not is_subtotal
+        why = _("it has no staff number, and {said} is not the total of the rows above, which is {total}")
+        return why(said=said, total=total)
 
-    def _check_staff_number(self, number: int, staff: str) -> Message | None:
-        self._is_summed, text = False, repr(printable(staff[:40]))
+    def _add(self, number: int, row: Row, staff: str, amount: int) -> Message | None:
+        self._total, self._subtotal, self._is_summed = self._total + amount, self._subtotal + amount, False
         if not staff:
             return _("the staff number is missing")
-        if numbers.is_damaged(staff) or not is_staff_number(staff):
-            return _("{text} is not a staff number; format the column as text, and type it again", text=text)
-        first = self._seen.setdefault(fold_staff_number(staff), number)
-        if first != number:
-            return _("the staff number {text} is also in row {first}", text=text, first=first)
+        if is_damaged(staff) or not is_staff_number(staff):
+            why = _("{text} is not a staff number; format the column as text, and type it again")
+            return why(text=quote(staff))
+        key, name = fold_staff_number(staff), self._rows.read_name(row)
+        known = self._found.setdefault(key, Deduction(number, staff, name, 0))
+        if name and known.name and fold(name) != fold(known.name):
+            why = _("the staff number {text} is also in row {first}, with another name")
+            return why(text=quote(staff), first=known.row)
+        kind = "\t".join(
+            read_cell(one).casefold() for at, one in enumerate(row) if at not in self._not_telling
+        )
+        if (first := self._seen.setdefault((key, kind.rstrip("\t")), number)) != number:
+            why = _("the staff number {text} is also in row {first}, and no column tells the two apart")
+            return why(text=quote(staff), first=first)
+        self._found[key] = known._replace(amount=known.amount + amount)
         return None
 
 
-def _has_digit(text: str) -> bool:
-    return any(map(str.isdigit, text))
-
-
-def _is_zero(cell: Cell) -> bool:
-    if isinstance(cell, str):
-        written = numbers.split_number(cell.strip())
-        return written is not None and not written.digits.strip("0.,")
-    return cell == 0
-
-
-def _find_label(row: Row, staff: str) -> str:
-    """Return the word that makes a row a total, or an empty text. A row of numbers alone is a total too."""
-    words = [split_heading(show(cell))[0] for cell in row if cell is not None and not numbers.is_number(cell)]
-    if not staff and not words:
-        return _TOTAL[0]
-    return next((word for word in words if word in (*_TOTAL, *_SUBTOTAL)), "")
+def _has_digit(cell: Cell) -> bool:
+    return any(map(str.isdigit, read_cell(cell)))

@@ -5,22 +5,24 @@ needs none. Titles may stand above it, and a total below it, which must be the s
 """
 
 import re
-from collections.abc import Iterator
-from functools import partial
+from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import Final, NamedTuple
 
 from node.backoffice.importer.numbering import parse_digits
 from node.backoffice.terms.notation import Unreadable
 from node.backoffice.terms.surplus_files import name_measure
+from node.client.lists.lines import CheckNames
 from node.common.failure import Exit, Failure
 from node.common.i18n.message import Message, _, join_messages
 from node.common.i18n.shared_messages import NOTHING_SIGNED, SENTENCE_ABOUT
 from node.common.i18n.translation import as_message
 from node.common.parsing import fold_name, read_file
-from node.common.spreadsheets import numbers, sheets, text_files, workbook_files
+from node.common.spreadsheets import lists, numbers, sheets
+from node.common.spreadsheets.amounts import Amounts
 from node.common.spreadsheets.cell_refs import list_some
-from node.common.spreadsheets.sheets import Cell, Row, Sheet, get_cell, show
+from node.common.spreadsheets.headings import fold
+from node.common.spreadsheets.sheets import Cell, Row, Sheet, get_cell, show, unwrap
 from protocol.params import AMOUNT_MAX, UINT32_MAX
 
 PROBLEMS_SHOWN: Final = 20
@@ -50,8 +52,11 @@ def parse_measure(text: str) -> str:
         raise _refused([SENTENCE_ABOUT(subject=text[:40], text=as_message(bad))]) from None
 
 
-def read_points(path: Path, measure: str, decimals: int) -> Patronage:
+def read_points(path: Path, measure: str, decimals: int, check_names: CheckNames | None = None) -> Patronage:
     """Read the points of each member, in units of so many decimals.
+
+    Args:
+        check_names: compares the names that stand beside the member numbers.
 
     Raises:
         Failure: with all rows that cannot be read.
@@ -63,24 +68,48 @@ def read_points(path: Path, measure: str, decimals: int) -> Patronage:
         (n, row, get_cell(row, columns[0]), get_cell(row, columns[1]))
         for n, row in zip(sheet.numbers[first:], sheet.rows[first:], strict=True)
     ]
-    mark = _find_mark([cell for _, _, _, cell in rows], sheet.separator)
+    amounts = Amounts([cell for *__, cell in rows], is_comma_grouping=sheet.separator == ",")
     width = len(sheet.rows[first - 1]) if first else len(columns)
     found: dict[int, int] = {}
     problems: list[str] = []
     for number, row, who, cell in rows:
         try:
+            if number in sheet.hidden:
+                raise Unreadable(lists.HIDDEN_ROW)
             if len(row) > width:
                 raise Unreadable(_("it has more cells than the table has columns"))
-            _add_row(found, row, who, 0 if cell is None else _read_units(cell, mark, decimals))
+            _add_row(found, row, who, 0 if cell is None else _read_units(cell, amounts, decimals))
         except Unreadable as bad:
-            where = _("{file}, row {n}", file=path.name, n=number)
-            problems.append(SENTENCE_ABOUT(subject=where, text=as_message(bad)))
+            problems.append(_say_row(sheet, number, as_message(bad)))
     if problems or not found:
         raise _refused(problems or [_("{file} has no rows.", file=path.name)])
+    notes = _compare_names(sheet, first, columns[0], check_names) if check_names and first else []
     members = [
         (number, _spell_member(who), cell) for number, row, who, cell in rows if not _is_total(row, who)
     ]
-    return Patronage(found, list(_list_notes(members)))
+    return Patronage(found, [*_list_notes(members), *notes])
+
+
+def _say_row(sheet: Sheet, number: int, why: Message) -> Message:
+    return SENTENCE_ABOUT(subject=_("{file}, row {n}", file=sheet.file, n=number), text=why)
+
+
+def _compare_names(sheet: Sheet, first: int, column: int, check_names: CheckNames) -> list[Message]:
+    """Refuse names that are not those of their member numbers; returns a note if some cannot be checked."""
+    names = lists.make_layout(sheet, first - 1, column, ()).names
+    rows = {
+        number: (member, name)
+        for number, row in zip(sheet.numbers[first:], sheet.rows[first:], strict=True)
+        if (member := _parse_member(get_cell(row, column))) and (name := lists.read_name(row, names))
+    }
+    verdicts = dict(zip(rows, check_names(list(rows.values())), strict=True))
+    if wrong := [
+        _say_row(sheet, number, why) for number, why in verdicts.items() if isinstance(why, Message)
+    ]:
+        raise _refused(wrong)
+    unchecked = [number for number, verdict in verdicts.items() if verdict is None]
+    note = _("The name could not be compared with the member directory in row {rows}.")
+    return [note(rows=list_some(unchecked))] if unchecked else []
 
 
 def _list_notes(rows: list[tuple[int, str, Cell]]) -> Iterator[Message]:
@@ -96,7 +125,7 @@ def _list_notes(rows: list[tuple[int, str, Cell]]) -> Iterator[Message]:
 
 
 def _spell_member(who: Cell) -> str:
-    return numbers.unwrap(fold_name(show(who))).removesuffix(".0")
+    return unwrap(fold_name(show(who))).removesuffix(".0")
 
 
 def _parse_member(who: Cell) -> int:
@@ -122,15 +151,10 @@ def _add_row(found: dict[int, int], row: Row, who: Cell, points: int) -> None:
         found[member] = points
 
 
-def _read_units(cell: Cell, mark: str, decimals: int) -> int:
-    """Read points; `mark` is the decimal mark of the column, empty when nothing tells."""
-    text, units = show(cell)[:40], None
-    if isinstance(cell, float):
-        units = numbers.convert_float(cell, decimals)
-    elif cell is not None and (written := numbers.split_number(show(cell))) is not None:
-        if (written.is_open and not mark) or written.mark not in ("", mark or written.mark):
-            raise Unreadable(_("{text} is ambiguous; leave out the thousands separators", text=text))
-        units = numbers.compute_units(written, written.mark or mark, decimals)
+def _read_units(cell: Cell, amounts: Amounts, decimals: int) -> int:
+    if isinstance(number := amounts.read(cell), Message):
+        raise Unreadable(number)
+    text, units = show(cell)[:40], numbers.compute_units(number, number.mark, decimals)
     if units is None or not 0 <= units <= AMOUNT_MAX:
         raise Unreadable(
             _(
@@ -140,13 +164,6 @@ def _read_units(cell: Cell, mark: str, decimals: int) -> int:
             )
         )
     return units
-
-
-def _find_mark(cells: list[Cell], separator: str) -> str:
-    """Return the decimal mark that numbers prove; in a file of commas, 1,234 is what `coop` always reads."""
-    written = [one for cell in cells if isinstance(cell, str) and (one := numbers.split_number(cell))]
-    proven = next((one.mark for one in written if one.mark), "")
-    return proven or ("." if separator == "," and not any("." in one.digits for one in written) else "")
 
 
 def _fold(cell: Cell) -> str:
@@ -179,29 +196,19 @@ def _list_headings(row: Row, measure: str) -> Iterator[tuple[int, int]]:
     return ((one, other) for one in members for other in points)
 
 
-def _is_heading(measure: str, text: str) -> bool:
-    return bool(_MEMBER.fullmatch(_fold(text))) or _fold(text) in (*_POINTS, _fold(measure))
-
-
 def _load(path: Path, measure: str) -> Sheet:
-    data = read_file(path)
     try:
-        if workbook_files.is_workbook(data):
-            filled = [sheet for sheet in workbook_files.open_workbook(path.name, data) if not sheet.is_hidden]
-            if len(filled) != 1:
-                raise sheets.Unreadable(
-                    "file.kind",
-                    _("it must have exactly one sheet with data"),
-                )
-            return filled[0]
-        # Numbers are the same in all encodings that are as likely.
-        encoding = next(iter(text_files.list_encodings(data)), "utf-8")
-        return text_files.read_text(path.name, data, encoding, partial(_is_heading, measure), None)
+        filled = lists.load_sheets(
+            path.name, read_file(path), (("member", "memberno", *_POINTS, fold(measure)),)
+        )
+        if len(filled) != 1:
+            raise sheets.Unreadable("file.kind", _("it must have exactly one sheet with data"))
     except sheets.Unreadable as bad:
         raise _refused([SENTENCE_ABOUT(subject=path.name, text=bad.text)]) from None
+    return filled[0]
 
 
-def _refused(problems: list[str]) -> Failure:
+def _refused(problems: Sequence[str]) -> Failure:
     more = len(problems) - PROBLEMS_SHOWN
     rest = [_("and {more:,} more.", more=more)] if more > 0 else []
     why = join_messages([*problems[:PROBLEMS_SHOWN], *rest], "\n")

@@ -15,6 +15,7 @@ from node.cli.member import bank_status
 from node.cli.member.actions import act, show_receipt
 from node.cli.member.actor import Actor, open_actor
 from node.cli.member.bank_lines import format_suggestion, parse_assignments
+from node.cli.member.bank_options import describe_stored
 from node.cli.member.bank_output import (
     NO_ACCOUNTS,
     describe_batch,
@@ -29,7 +30,7 @@ from node.client import approvals, bank
 from node.client.instructions import list_calls
 from node.client.json_values import from_hex
 from node.client.statements.model import Options
-from node.client.statements.reading import FILE_BYTES_MAX
+from node.client.statements.reading import DOWNLOAD_BYTES_MAX, DOWNLOAD_FILES_MAX, FILE_BYTES_MAX
 from node.common.error_catalog import fill
 from node.common.failure import Exit, Failure
 from node.common.i18n.message import _
@@ -58,7 +59,7 @@ def import_statement(
 
     Args:
         account: Name or number of the linked account.
-        files: Statements of that account. They may overlap, and differ in format.
+        files: Statements of that account. They may overlap, differ in format, and be in zip archives.
         currency: Currency of a file that does not name it, such as KES.
         dates: Whether the day or the month comes first, if the dates fit either order.
         columns: Columns of a table from the left, such as day,text,debit,credit,balance.
@@ -170,9 +171,10 @@ def _check_here(
     account = Expected(
         linked["name"], getattr(AccountKind, linked["kind"].upper()), (), currency.symbol, currency.decimals
     )
+    options = options.complete(linked.get("dates", ""), linked.get("columns", ""))
     try:
         download = read_files(
-            map(_read_file, files), options, account, None if closing is None else int(closing)
+            map(_read_file, dict.fromkeys(files)), options, account, None if closing is None else int(closing)
         )
         doubtful = check_rows(filed[1], rows, download)
     except RpcFailure as failure:
@@ -217,12 +219,24 @@ def _upload(
             _("download the statement from the bank, and add its file"),
         )
         raise Failure(NOTHING_SIGNED, why, do, "cli.usage", Exit.USAGE)
+    if (
+        len(files) > DOWNLOAD_FILES_MAX
+        or sum(path.stat().st_size for path in set(files)) > DOWNLOAD_BYTES_MAX
+    ):
+        why = _(
+            "one import takes at most {size:,} bytes, in at most {count:,} files.",
+            size=DOWNLOAD_BYTES_MAX,
+            count=DOWNLOAD_FILES_MAX,
+        )
+        raise Failure(NOTHING_SIGNED, why, _("import a shorter period"), "rpc.too_large")
     typed = {"closing": closing, "difference": difference}
     amounts = {
         name: str(parse_signed(actor.words, text, linked["asset"])) for name, text in typed.items() if text
     }
     digests = [bank.upload_file(actor.signer, _read_file(path)) for path in files]
     reading = {"currency": options.currency, "dates": options.dates, "columns": list(options.columns)}
+    for line in describe_stored(linked, options):
+        session.terminal.note(line)
     return {"files": digests, **reading, **amounts}
 
 

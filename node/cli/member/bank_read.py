@@ -24,7 +24,7 @@ def read(file: Path, /, *, currency: Currency = None, dates: Dates = None, colum
     """Show the entries and problems of a bank or mobile-money statement. Nothing is posted or saved.
 
     Args:
-        file: A statement as camt.052, camt.053, camt.054, MT940, OFX, CSV, xlsx or xls.
+        file: A statement as camt.052, camt.053, camt.054, MT940, OFX, CSV, xlsx or xls, or a zip archive.
         currency: Currency of a file that does not name it, such as KES.
         dates: Whether the day or the month comes first, if the dates fit either order.
         columns: Columns of a table from the left, such as day,text,debit,credit,balance.
@@ -72,7 +72,10 @@ def _describe_statement(statement: Statement) -> Iterator[str]:
         closing=_format_balance(statement.closing),
     )
     if statement.skipped:
-        yield tr("Pending or failed entries, which are left out: {count:,}", count=statement.skipped)
+        yield tr(
+            "Rows left out because they are pending, have failed or have no amount: {count:,}",
+            count=statement.skipped,
+        )
     if statement.balanced is None:
         yield tr("The file lacks a balance, so it does not show whether an entry is missing.")
 

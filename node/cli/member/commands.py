@@ -23,6 +23,7 @@ SECTIONS: dict[str, dict[str, str | Subcommands]] = {
                 "accounts": "bank:accounts",
                 "connector": "bank_connectors:connector_app",
                 "read": "bank_read:read",
+                "options": "bank_options:options",
                 "import": "bank:import_statement",
                 "approve": "bank:approve",
                 "reject": "bank:reject",

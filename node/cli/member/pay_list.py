@@ -67,6 +67,7 @@ def pay_list(file: Path, memo: str, currency: str | None, *, has_single_options:
         "total": str(prepared.total),
         "currency": prepared.asset.symbol,
         "paidBefore": prepared.count - prepared.count_left,
+        "unchecked": prepared.unchecked,
     }
     terminal.note("\n".join(_describe(actor, prepared)))
     if dry_run:
@@ -104,6 +105,14 @@ def _describe(actor: Actor, prepared: PreparedList) -> list[str]:
         lines.append(tr("Sent before, and not paid again: {count:,}", count=before))
     if prepared.repeated:
         lines.append(tr("Payees who appear in more than one row: {count:,}", count=prepared.repeated))
+    if prepared.unchecked:
+        text = tr(
+            "Warning: rows that are paid by member number alone: {count:,}. They have no full name that "
+            "could be compared with the member directory. A wrong number pays somebody else, and payments "
+            "are final.",
+            count=prepared.unchecked,
+        )
+        lines.append(text)
     gas, fee = prepared.estimate_gas()
     if fee is None:
         text = tr(

@@ -167,17 +167,18 @@ def write_list(
     session.terminal.show(result, "\n".join(lines))
 
 
-def remit(employer: str, month: str, file: Path, /, *, dry_run: bool = False) -> None:
+def remit(employer: str, month: str, file: Path, /, *, columns: str = "", dry_run: bool = False) -> None:
     """Compare the employer's remittance schedule with the list, and file it for a second officer.
 
     Args:
         employer: Its name or number.
         month: As in 2027-03.
         file: CSV file or workbook with a staff number and an amount in each row.
+        columns: Columns from the left, such as staff,name,skip,amount,amount. Amounts are added up.
         dry_run: Show the differences, without signing anything.
     """
     actor = open_actor()
-    about, preview, lines = _preview(actor, employer, month, read_file(file, LIST_BYTES_MAX))
+    about, preview, lines = _preview(actor, employer, month, read_file(file, LIST_BYTES_MAX), columns)
     if preview["request"]:
         calls = bank.read_prepared(actor.signer, (), preview["request"])
         act(actor, tuple(calls), dry_run=dry_run, said="\n".join(lines))
@@ -186,7 +187,7 @@ def remit(employer: str, month: str, file: Path, /, *, dry_run: bool = False) ->
     _finish(actor, about, preview, dry_run)
 
 
-def approve(employer: str, month: str, file: Path, /, *, dry_run: bool = False) -> None:
+def approve(employer: str, month: str, file: Path, /, *, columns: str = "", dry_run: bool = False) -> None:
     """Approve a filed schedule if your own copy from the employer agrees with it.
 
     After an interruption, repeat the command: it records the rows that are left.
@@ -195,10 +196,11 @@ def approve(employer: str, month: str, file: Path, /, *, dry_run: bool = False) 
         employer: Its name or number.
         month: As in 2027-03.
         file: The schedule as you have received it from the employer.
+        columns: Columns from the left, such as staff,name,skip,amount,amount. Amounts are added up.
         dry_run: Compare and show the differences, without signing anything.
     """
     actor, data = open_actor(), read_file(file, LIST_BYTES_MAX)
-    about, preview, lines = _preview(actor, employer, month, data)
+    about, preview, lines = _preview(actor, employer, month, data, columns)
     if preview["request"]:
         why, do = _("no schedule of this month is waiting for approval."), _("see: coop payroll status")
         raise Failure(NOTHING_SIGNED, why, do, "approvals.no_item")
@@ -206,7 +208,7 @@ def approve(employer: str, month: str, file: Path, /, *, dry_run: bool = False) 
         item = approvals.fetch_item(actor.signer, str(preview["pending"]))
         # The gateway may be a colleague's, so what is signed is compared with the file here too.
         filed = read_filed(from_hex(item["program"]))
-        rows, __ = read_schedule(file.name, data, actor.words.asset(preview["asset"]))
+        rows, __ = read_schedule(file.name, data, actor.words.asset(preview["asset"]), _split(columns))
         own = (*about.values(), sum(row.amount for row in rows), len(rows))
         if filed is None or (*filed[:3], filed.listing.rows) != own:
             why, do = _("the request does not agree with your file."), _("have it rejected, and find out why")
@@ -229,14 +231,20 @@ def close(employer: str, month: str, /, *, dry_run: bool = False) -> None:
     show_receipt(act(actor, (call,), dry_run=dry_run), actor.words)
 
 
+def _split(columns: str) -> list[str]:
+    return fold_name(columns).split(",") if columns else []
+
+
 def _preview(
-    actor: Actor, employer: str, month: str, data: bytes
+    actor: Actor, employer: str, month: str, data: bytes, columns: str
 ) -> tuple[dict[str, int], dict[str, Any], list[str]]:
     """Return the params of a month, what the gateway makes of a file, and that in words."""
     number = parse_month(month)
     found, __ = _fetch(actor, employer, number)
     about = {"employer": found["employer"], "month": number}
-    preview = actor.signer.call("payroll_previewSchedule", **about, file=bank.upload_file(actor.signer, data))
+    named = {"columns": _split(columns)} if columns else {}
+    file = bank.upload_file(actor.signer, data)
+    preview = actor.signer.call("payroll_previewSchedule", **about, file=file, **named)
     money = partial(actor.words.format_amount, asset_number=preview["asset"])
     head = tr(
         "{name}, {month}: {total} deducted, {asked} asked. Rows: {rows:,}.",

@@ -210,12 +210,14 @@ def note(measure: str, year: int, file: Path, /, *, decimals: int = 0, dry_run: 
         dry_run: Show what would happen, without signing or sending anything.
     """
     from node.backoffice.surplus.patronage_file import parse_measure, read_points
+    from node.client.lists.checks import check_names
 
     name, year = parse_measure(measure), read_number(year, 1970, YEAR_MAX)
-    points, assumed = read_points(file, name, read_number(decimals, 0, _DECIMALS))
+    actor, decimals = open_actor(), read_number(decimals, 0, _DECIMALS)
+    points, assumed = read_points(file, name, decimals, lambda named: check_names(actor.signer, named))
     for remark in assumed:
         session.terminal.warn(tr(remark))
-    rows, actor = [notes.MemberPoints(*one) for one in sorted(points.items())], open_actor()
+    rows = [notes.MemberPoints(*one) for one in sorted(points.items())]
     changed, filings = 0, list[RequestFiled]()
     for first in range(0, len(rows), notes.NOTES_MAX):
         some = tuple(rows[first : first + notes.NOTES_MAX])

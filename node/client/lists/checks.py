@@ -2,15 +2,15 @@
 
 import secrets
 from collections.abc import Iterator, Sequence
-from typing import Final
+from typing import Final, Literal
 
 from node.client.errors import Refused, label_of_refusal
 from node.client.json_values import to_hex
-from node.client.lists.lines import MEMBERS_ASKED_MAX
+from node.client.lists.lines import MEMBERS_ASKED_MAX, say_other_name
 from node.client.lists.payer import Payer
 from node.client.transactions import Asset
 from node.common.amounts import format_amount
-from node.common.failure import Failure
+from node.common.failure import Failure, slug_of
 from node.common.i18n.message import Message, _
 from node.common.i18n.shared_messages import NOTHING_SIGNED
 from protocol.addresses import parse_address
@@ -25,6 +25,8 @@ ENTRIES_SEARCHED_MAX: Final = 2_000
 """The newest entries of the payer's statement, among which a list that was paid elsewhere is looked for."""
 OUT_OF_GAS: Final = "program.gas"
 
+_WITHOUT_DIRECTORY: Final = ("rpc.no_method", "rpc.not_yours")
+"""The gateway is of an earlier release, or the payer is no member."""
 _OF_PAYEE: Final = {
     "assets.payee": _("nobody has an account with this address"),
     "ledger.same_account": _("the payee is your own account"),
@@ -44,6 +46,28 @@ def find_members(account: Payer, numbers: list[int]) -> dict[int, Address]:
         addresses = account.context.rpc.call("member_getAccounts", members=asked)
         found |= {n: parse_address(one)[1] for n, one in zip(asked, addresses, strict=True) if one}
     return found
+
+
+def check_names(account: Payer, named: list[tuple[int, str]]) -> list[Literal[True] | Message | None]:
+    """Have the gateway compare names with the directory, as `CheckNames` describes."""
+    verdicts: list[Literal[True] | Message | None] = []
+    while len(verdicts) < len(named):
+        asked = named[len(verdicts) : len(verdicts) + MEMBERS_ASKED_MAX]
+        try:
+            payees = [{"member": member, "name": name} for member, name in asked]
+            answers = account.context.rpc.call("directory_checkPayees", payees=payees)
+        except Failure as refusal:
+            if slug_of(refusal) not in _WITHOUT_DIRECTORY:
+                raise
+            break
+        for (member, written), one in zip(asked, answers, strict=False):
+            verdicts.append(
+                say_other_name(member, one["name"], written) if one["name"] else one["agrees"] or None
+            )
+        if len(answers) < len(asked):
+            verdicts.append(_("so many names above are wrong that this one and the rest were not compared"))
+            break
+    return verdicts + [None] * (len(named) - len(verdicts))
 
 
 def find_bad_payees(

@@ -12,7 +12,7 @@ from node.client.gas import GAS_SPARE_PERCENT
 from node.client.json_values import to_hex
 from node.client.lists import checks
 from node.client.lists.lines import BadRows, Line
-from node.client.lists.list_file import read_list
+from node.client.lists.list_file import PaymentList, read_list
 from node.client.lists.payer import Part, Payer
 from node.client.lists.sent_parts import SentParts
 from node.client.outbox import Record, Unanswered
@@ -47,16 +47,18 @@ class PreparedList:
         count_left: How many of them have not been signed yet.
         total_left: The sum of those.
         repeated: How many payees appear in more than one row.
+        unchecked: How many rows are paid by a member number without a name that the directory confirms.
     """
 
     def __init__(
         self,
         account: Payer,
         asset: Asset,
-        lines: Sequence[Line],
+        read: PaymentList,
         reference: bytes,
         sponsor: Address | None,
     ) -> None:
+        lines, self.unchecked = read.lines, len(read.unchecked)
         self._account, self._lines, self._reference, self._sponsor = account, lines, reference, sponsor
         self._payments = Counter((line.payee, line.amount) for line in lines)
         self._sent = SentParts(account.context, account.address, asset.number, reference)
@@ -237,16 +239,17 @@ def prepare_list(
         )
     asset = find_asset(context.rpc, currency)
     if isinstance(payments, Path):
-        lines, problems = read_list(payments, asset, context.profile, partial(checks.find_members, account))
+        members, names = partial(checks.find_members, account), partial(checks.check_names, account)
+        read = read_list(payments, asset, context.profile, members, names)
     else:
         given = [Line(row, *payment) for row, payment in enumerate(payments, 1)]
         why = _("it needs an address of 20 bytes and a whole amount above zero")
-        lines, problems = (
+        read = PaymentList(
             list(filter(_is_payment, given)),
             [(one.row, why) for one in given if not _is_payment(one)],
         )
-    prepared = PreparedList(account, asset, lines, ref, sponsor)
-    prepared._check(problems)
+    prepared = PreparedList(account, asset, read, ref, sponsor)
+    prepared._check(read.problems)
     return prepared
 
 

@@ -7,14 +7,13 @@ from decimal import Decimal
 from typing import Final
 
 from node.client.statements.checks import DECIMALS_MAX, DIGITS_MAX, Refusal, parse_decimal, quote
-from node.client.statements.headings import MONEY, Layout, name_row, read_cell_day, read_text
-from node.common.i18n.message import _
+from node.client.statements.headings import MONEY, Layout, name_row, read_cell_day
+from node.common.i18n.message import Message, _
+from node.common.spreadsheets import amounts
 from node.common.spreadsheets.dates import CERTAIN, DAY_FIRST, MONTH_FIRST
-from node.common.spreadsheets.numbers import Written, split_number
-from node.common.spreadsheets.sheets import Cell, Sheet, get_cell
+from node.common.spreadsheets.sheets import Cell, Sheet, get_cell, read_cell
 
 _TIME: Final = re.compile(r"(?i)(?<![0-9:])([0-9]{1,2}):([0-9]{2})(?::([0-9]{2}))?(?: ?([ap])m)?")
-_PLAIN: Final = re.compile(r"(-?)([0-9]{1,20}\.[0-9]{1,2})")
 
 
 class Days:
@@ -36,6 +35,11 @@ class Days:
             self._readings.append(known[key])
         self._check_conversion([cell for cell in cells if isinstance(cell, date)])
         self._order = order or self._find_order(layout.format == "mpesa")
+
+    @property
+    def order(self) -> str | None:
+        """Return the order of day and month, or None if no date of the column depends on it."""
+        return self._order if any(one and CERTAIN not in one for one in self._readings) else None
 
     def get(self, at: int) -> date | None:
         """Return the day of a row, or None if it has none."""
@@ -87,32 +91,19 @@ def read_time(cells: Iterable[Cell]) -> int | None:
     return None
 
 
-def _split(cell: Cell) -> Written | None:
-    if not isinstance(cell, str):
-        return None
-    if found := _PLAIN.fullmatch(cell):
-        return Written(found[2], bool(found[1]), ".")
-    return split_number(read_text(cell))
-
-
-def is_amount(cell: Cell) -> bool:
-    """Return whether a cell is a number, or a dash for nothing."""
-    return isinstance(cell, int | float) or _split(cell) is not None
-
-
 class Amounts:
-    """The amounts of a table.
+    """The amounts of a statement, as decimals.
 
     Attributes:
         signs: the codes and signs of currencies that stood beside the amounts that have been read.
     """
 
     def __init__(self, sheet: Sheet, layout: Layout) -> None:
-        self._sheet = sheet
-        self.signs: set[str] = set()
         columns = [layout.columns[name] for name in MONEY if name in layout.columns]
-        numbers = (_split(get_cell(row, column)) for row in sheet.rows[layout.first :] for column in columns)
-        self._mark = next((number.mark for number in numbers if number and number.mark), "")
+        cells = (get_cell(row, column) for row in sheet.rows[layout.first :] for column in columns)
+        # Where commas separate the fields, a comma before three digits is not a decimal mark.
+        self._amounts = amounts.Amounts(cells, is_comma_grouping=sheet.separator == ",")
+        self._sheet, self.signs = sheet, self._amounts.signs
 
     def read(self, cell: Cell, at: int) -> Decimal | None:
         """Return the amount in a cell of a row, or None if the cell is empty. One marked DR is negative.
@@ -120,50 +111,19 @@ class Amounts:
         Raises:
             Refusal: it is no amount, or could be two different ones.
         """
-        if isinstance(cell, int | float):
-            return self._check_size(f"{Decimal(f'{cell:.15g}'):f}", cell, at)
-        number = _split(cell)
-        if number is None:
-            if not read_text(cell):
-                return None
-            text = _(
-                "{text} is not an amount. Use the file as the bank gave it.", text=quote(read_text(cell))
-            )
-            raise Refusal("damaged", name_row(self._sheet, at), text)
-        mark = self._find_mark(number, cell, at)
-        whole, __, fraction = number.digits.partition(mark)
+        if not read_cell(cell):
+            return None
+        if isinstance(number := self._amounts.read(cell), Message):
+            raise Refusal("damaged", name_row(self._sheet, at), _("{reason}.", reason=number))
+        whole, __, fraction = number.digits.partition(number.mark)
         digits = re.sub("[^0-9]", "", whole) + (f".{fraction}" if fraction else "")
-        amount = self._check_size(f"{Decimal(f'0{digits}e{number.scale}'):f}", cell, at)
-        if number.currency:
-            self.signs.add(number.currency)
-        # The importer's reader takes a credit as negative, but on a statement a credit is money in.
-        return -amount if number.is_negative != number.has_side else amount
-
-    def _find_mark(self, number: Written, cell: Cell, at: int) -> str:
-        if number.mark and self._mark and number.mark != self._mark:
-            text = _(
-                "{text} has another decimal mark than the amounts above it. Use the file as the bank gave "
-                "it.",
-                text=quote(read_text(cell)),
-            )
-            raise Refusal("damaged", name_row(self._sheet, at), text)
-        # Where commas separate the fields, a comma before three digits is not a decimal mark.
-        if number.is_open and not self._mark and not (self._sheet.separator == "," and "," in number.digits):
-            text = _(
-                "The mark in {text} can stand for thousands or for decimals. Save the amounts with two "
-                "decimals.",
-                text=quote(read_text(cell)),
-            )
-            raise Refusal("damaged", name_row(self._sheet, at), text)
-        return number.mark or self._mark or "."
-
-    def _check_size(self, digits: str, cell: Cell, at: int) -> Decimal:
-        if (amount := parse_decimal(digits)) is None:
+        if (amount := parse_decimal(f"{Decimal(f'0{digits}e{number.scale}'):f}")) is None:
             text = _(
                 "{text} has more than {digits} digits or {decimals} decimals, and amounts are never rounded.",
-                text=quote(read_text(cell)),
+                text=quote(read_cell(cell)),
                 digits=DIGITS_MAX,
                 decimals=DECIMALS_MAX,
             )
             raise Refusal("damaged", name_row(self._sheet, at), text)
-        return amount
+        # The shared reader takes a credit as negative, but on a statement a credit is money in.
+        return -amount if number.is_negative != number.has_side else amount

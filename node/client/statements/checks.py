@@ -10,6 +10,7 @@ from typing import Final
 from node.client.statements.model import Options, Problem, Reading, Statement, format_decimal
 from node.common.i18n.message import Message, _
 from node.common.spreadsheets.cell_refs import printable
+from node.common.spreadsheets.cell_refs import quote as quote
 from node.common.spreadsheets.sheets import ROWS_MAX
 
 ENTRIES_MAX: Final = ROWS_MAX
@@ -24,7 +25,6 @@ FIRST_SHORT_YEAR: Final = 1980
 """A year of two digits lies in the hundred years from this one."""
 
 _AMOUNT: Final = re.compile(r"[-+]?(?=\.?[0-9])([0-9]*)(?:\.([0-9]*))?")
-_SHOWN_CHARACTERS: Final = 40
 
 
 class Refusal(Exception):
@@ -33,11 +33,6 @@ class Refusal(Exception):
     def __init__(self, code: str, where: str, text: Message) -> None:
         super().__init__(code)
         self.problem = Problem(code, where, text)
-
-
-def quote(text: str) -> str:
-    """Return the beginning of a text from a file, safe to show."""
-    return repr(printable(text[:_SHOWN_CHARACTERS]))
 
 
 def name_line(number: int) -> Message:

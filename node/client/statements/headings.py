@@ -2,7 +2,6 @@
 
 import re
 import tomllib
-import unicodedata
 from dataclasses import dataclass
 from datetime import date
 from functools import cache
@@ -10,25 +9,24 @@ from importlib.resources import files
 from typing import Final
 
 from node.client.statements.checks import FIRST_SHORT_YEAR, Refusal, quote
+from node.client.statements.model import Options
 from node.common.i18n.message import _
 from node.common.spreadsheets.dates import read_day
-from node.common.spreadsheets.numbers import split_number, unwrap
-from node.common.spreadsheets.sheets import Cell, Row, Sheet, get_cell, show
+from node.common.spreadsheets.headings import HEAD_ROWS_MAX, fold_label, name_columns, split_heading
+from node.common.spreadsheets.numbers import split_number
+from node.common.spreadsheets.sheets import Cell, Row, Sheet, get_cell, read_cell
+from node.common.spreadsheets.totals import is_total_label
 
-HEAD_ROWS_MAX: Final = 60
-"""The headings must be among so many rows that hold something."""
 MONEY: Final = ("amount", "debit", "credit", "balance")
 COLUMN_NAMES: Final = (
-    "day", *MONEY, "side", "currency", "text", "reference", "party", "party_account", "status", "skip",
+    "day", *MONEY, "side", "currency", "text", "reference", "party", "party_account", "status",
 )  # fmt: skip
 """What `--columns` may call a column."""
 PIVOT_YEAR: Final = FIRST_SHORT_YEAR + 80
 """The reader of dates puts a year of two digits at most 80 years before this one."""
 
-_BRACKETS: Final = re.compile(r"[(\[]([^()\[\]]*)[)\]]")
-_TRAILING_CODE: Final = re.compile(r"(?:^| )(?:in )?([A-Z]{3})$|^([A-Z]{3}) ")
 _SCALED: Final = re.compile(r"(?i)000|[万千]|thousand|million|cents|^分$")
-_LONGEST_WORD: Final = 80
+_OF_AMOUNTS: Final = ("amount", "金额", "发生额")
 _SAMPLE_ROWS: Final = 20
 _PROVIDERS: Final = {
     "mpesa": {"receiptno", "completiontime", "paidin"},
@@ -57,21 +55,12 @@ class Layout:
     units: tuple[str, ...] = ()
 
 
-def read_text(cell: Cell) -> str:
-    """Return a cell as text, without the marks that keep a spreadsheet from taking it for a number."""
-    return "" if cell is None else unwrap(show(cell)).removeprefix("`").strip()
-
-
-def fold(text: str) -> str:
-    """Return the letters, digits and currency signs of a text outside brackets, in lower case."""
-    plain = _BRACKETS.sub("", unicodedata.normalize("NFKC", text[:_LONGEST_WORD]))
-    return re.sub(r"[^\w€₹₦]|_", "", plain.casefold())
-
-
 @cache
 def _load_lists(section: str) -> dict[str, list[str]]:
     words = tomllib.loads(files(__package__).joinpath("headings.toml").read_text(encoding="utf-8"))
-    return {meaning: [fold(word) for word in listed] for meaning, listed in words[section].items()}
+    return {
+        meaning: [fold_label(word) or word for word in listed] for meaning, listed in words[section].items()
+    }
 
 
 @cache
@@ -82,44 +71,58 @@ def load_words(section: str) -> dict[str, str]:
 
 def name_currency(text: str) -> str | None:
     """Return the code of the currency that a text names, if it names exactly one."""
-    return load_words("currencies").get(fold(text)) or (text if re.fullmatch("[A-Z]{3}", text) else None)
+    return load_words("currencies").get(fold_label(text) or text) or (
+        text if re.fullmatch("[A-Z]{3}", text) else None
+    )
 
 
-def _split(heading: str) -> tuple[str, list[str]]:
+def name_label(cell: Cell) -> str | None:
+    """Return what a label says that its row is, such as `opening` or `total`."""
+    return "total" if is_total_label(cell) else load_words("labels").get(fold_label(cell))
+
+
+def name_side(text: str) -> str | None:
+    """Return `debit` or `credit` if a text is a known word for it, or several as in "借 Dr"."""
+    known = load_words("sides")
+    sides = {known.get(word) for word in re.findall(r"[a-z]+|[^\sa-z/]+", text[:20].lower())}
+    return known.get(fold_label(text)) or (sides.pop() if len(sides) == 1 else None)
+
+
+def _split(cell: Cell) -> tuple[str, tuple[str, ...]]:
     """Return a folded heading, and what it has in brackets or as a currency beside it."""
-    plain = unicodedata.normalize("NFKC", heading[:_LONGEST_WORD]).strip()
-    name, units = fold(plain), [unit.strip(" +-") for unit in _BRACKETS.findall(plain)]
-    known = load_words("columns")
-    if name not in known and (code := _TRAILING_CODE.search(plain)):
-        rest = fold(plain.replace(code[0], ""))
-        if known.get(rest) in MONEY and code[0].strip() not in ("FEE", "TAX", "VAT", "FCY", "LCY", "NET"):
-            return rest, [*units, code[1] or code[2]]
-    if name == "amount" and units and (side := load_words("sides").get(fold(units[0]))):
-        return (name, units) if "/" in units[0] else (side, units[1:])
+    (name, bare, units, code), known = split_heading(cell), load_words("columns")
+    if name not in known and known.get(bare) in MONEY:
+        return bare, (*units, code)
+    is_plain = known.get(name, "amount") == "amount" and name.endswith(_OF_AMOUNTS)
+    if is_plain and units and "/" not in units[0] and (side := name_side(units[0])):
+        return side, units[1:]
     return name, units
 
 
 def is_heading(text: str) -> bool:
     """Return whether a text is the heading of a known column."""
-    return _split(read_text(text))[0] in load_words("columns")
+    return _split(text)[0] in load_words("columns")
 
 
 def is_head(row: Row) -> bool:
     """Return whether a row has the headings of a day and of an amount."""
-    meanings = {load_words("columns").get(_split(read_text(cell))[0]) for cell in row}
+    meanings = {load_words("columns").get(_split(cell)[0]) for cell in row}
     return bool(meanings & {"day", "time"} and meanings & {"amount", "debit", "credit"})
 
 
-def find_layout(sheet: Sheet, given: tuple[str, ...]) -> Layout | None:
+def find_layout(sheet: Sheet, options: Options) -> Layout | None:
     """Return the layout that the user has given or the headings show, or None without either.
 
     Raises:
         Refusal: it is a personal bill, or its columns are not clear.
     """
-    if given:
-        return _apply_given(sheet, given)
+    if options.columns:
+        layout = _apply_given(sheet, options.columns)
+        if layout and options.is_stored:
+            _check_stored(sheet, layout)
+        return layout
     for at, row in enumerate(sheet.rows[:HEAD_ROWS_MAX]):
-        names = {_split(read_text(cell))[0] for cell in row}
+        names = {_split(cell)[0] for cell in row}
         if any(headings <= names for headings in _PERSONAL) and not names & {
             *_load_lists("columns")["balance"]
         }:
@@ -128,7 +131,7 @@ def find_layout(sheet: Sheet, given: tuple[str, ...]) -> Layout | None:
                 "card. Download the fund bill of the co-op's merchant account."
             )
             raise Refusal("personal_bill", "", text)
-        if is_head(row) and not any(split_number(text) for text in map(read_text, row) if text.strip("-")):
+        if is_head(row) and not any(split_number(text) for text in map(read_cell, row) if text.strip("-")):
             kind = next((name for name, headings in _PROVIDERS.items() if headings <= names), "table")
             return _read_head(sheet, at, kind)
     return None
@@ -136,7 +139,7 @@ def find_layout(sheet: Sheet, given: tuple[str, ...]) -> Layout | None:
 
 def _read_head(sheet: Sheet, at: int, kind: str) -> Layout:
     head, where = sheet.rows[at], name_row(sheet, at)
-    split = [_split(read_text(cell)) for cell in head]
+    split = [_split(cell) for cell in head]
     found = {
         meaning: [column for word in words for column, (name, __) in enumerate(split) if name == word]
         for meaning, words in _load_lists("columns").items()
@@ -157,7 +160,7 @@ def _read_head(sheet: Sheet, at: int, kind: str) -> Layout:
         if any(split[other][0] == split[first][0] for other in others):
             text = _(
                 "Two columns are headed {heading}. Say which one counts with --columns.",
-                heading=quote(read_text(head[first])),
+                heading=quote(read_cell(head[first])),
             )
             raise Refusal("columns", where, text)
     columns = {meaning: listed[0] for meaning, listed in found.items() if listed and meaning != "text"}
@@ -186,24 +189,40 @@ def refuse_columns(where: str) -> Refusal:
     return Refusal("columns", where, text)
 
 
-def _apply_given(sheet: Sheet, given: tuple[str, ...]) -> Layout | None:
-    names = [name.strip().lower() or "skip" for name in given]
-    for name in names:
-        if name not in COLUMN_NAMES or (names.count(name) > 1 and name not in ("text", "skip")):
-            text = _(
-                "--columns cannot have {name} here. It takes {names}; only text and skip may be repeated.",
-                name=quote(name),
-                names=", ".join(COLUMN_NAMES),
-            )
-            raise Refusal("columns", "", text)
-    columns = {name: column for column, name in enumerate(names) if name not in ("text", "skip")}
+def check_columns(given: tuple[str, ...]) -> tuple[dict[str, int], tuple[int, ...]]:
+    """Return the column of each meaning but text, and the columns of text, as somebody has named them.
+
+    Raises:
+        Refusal: they lack a day or an amount.
+        Unreadable: a name is unknown or repeated.
+    """
+    named = name_columns(given, COLUMN_NAMES, ("text",))
+    columns = {name: listed[0] for name, listed in named.items() if name != "text"}
     _check_complete(columns, "")
     if "amount" in columns and columns.keys() & {"debit", "credit"}:
         raise refuse_columns("")
-    texts = tuple(column for column, name in enumerate(names) if name == "text")
+    return columns, tuple(named.get("text", ()))
+
+
+def _check_stored(sheet: Sheet, layout: Layout) -> None:
+    """Refuse stored columns that turn a known heading into another amount, which nobody would see."""
+    for name in MONEY:
+        cell = get_cell(layout.head, layout.columns[name]) if name in layout.columns else None
+        if (meaning := load_words("columns").get(_split(cell)[0])) in MONEY and meaning != name:
+            text = _(
+                "The account's reading options take the column {heading} for {name}. Give --columns for this "
+                "file, or change them with coop bank options.",
+                heading=quote(read_cell(cell)),
+                name=name,
+            )
+            raise Refusal("columns", name_row(sheet, layout.first - 1), text)
+
+
+def _apply_given(sheet: Sheet, given: tuple[str, ...]) -> Layout | None:
+    columns, texts = check_columns(given)
     money = [columns[name] for name in MONEY if name in columns]
     for at, row in enumerate(sheet.rows[:HEAD_ROWS_MAX]):
-        cells = [read_text(get_cell(row, column)) for column in (columns["day"], *money)]
+        cells = [read_cell(get_cell(row, column)) for column in (columns["day"], *money)]
         if all(cells) and not any(re.search("[0-9]", cell) for cell in cells):
             units = (name_currency(unit) for cell in cells[1:] for unit in _split(cell)[1])
             return Layout("table", at + 1, row, columns, texts, tuple(filter(None, units)))
@@ -216,7 +235,7 @@ def read_cell_day(sheet: Sheet, cell: Cell) -> dict[str, date]:
     """Return the days that a cell can mean, by the order of day and month."""
     if cell is None:
         return {}
-    return read_day(read_text(cell) if isinstance(cell, str) else cell, PIVOT_YEAR, sheet.is_1904)
+    return read_day(read_cell(cell) if isinstance(cell, str) else cell, PIVOT_YEAR, sheet.is_1904)
 
 
 def name_row(sheet: Sheet, at: int) -> str:

@@ -17,11 +17,19 @@ class Options:
         currency: a code such as KES. A file that names another currency has a problem.
         dates: the order of day and month in a table.
         columns: the meaning of each column of a table, from the left.
+        is_stored: the columns are those stored with the account, which known headings may contradict.
     """
 
     currency: str | None = None
     dates: Literal["dmy", "mdy"] | None = None
     columns: tuple[str, ...] = ()
+    is_stored: bool = False
+
+    def complete(self, dates: str, columns: str) -> "Options":
+        """Return these options, with those that are stored with an account where they leave one open."""
+        order: dict[str, Literal["dmy", "mdy"]] = {"dmy": "dmy", "mdy": "mdy"}
+        stored = () if self.columns or not columns else tuple(columns.split(","))
+        return Options(self.currency, self.dates or order.get(dates), self.columns or stored, bool(stored))
 
 
 @dataclass(frozen=True, slots=True)
@@ -101,7 +109,7 @@ class Statement:
     """The entries of one account over a period, oldest first. What the file lacks is None.
 
     Args:
-        skipped: how many entries are pending or have failed.
+        skipped: how many entries are pending, have failed or have no amount.
         balanced: False if any balance or total disagrees with the entries; None without both balances.
         closing_day: the day of the closing balance, if the file states it.
         first_day: the first day of the period that the file states. It is never derived from the entries.

@@ -1,23 +1,38 @@
 """Read a statement file of any format. The content decides the format, never the name of the file."""
 
 import re
+from collections.abc import Iterable, Iterator
 from contextlib import suppress
+from dataclasses import replace
 from pathlib import Path
 from typing import Final
 
-from node.client.statements import camt, headings, ofx, swift, tables
-from node.client.statements.checks import Findings, Refusal, name_line, refuse_cut_off, refuse_doctype
+from node.client.statements import archives, camt, headings, ofx, swift, tables
+from node.client.statements.checks import (
+    Findings,
+    Refusal,
+    check_count,
+    name_line,
+    refuse_cut_off,
+    refuse_doctype,
+)
 from node.client.statements.model import Options, Problem, Reading
 from node.common.i18n.message import Message, _
 from node.common.spreadsheets import text_files, workbook_files
-from node.common.spreadsheets.sheets import Unreadable
+from node.common.spreadsheets.cell_refs import printable
+from node.common.spreadsheets.sheets import Budget, Unreadable
 
 FILE_BYTES_MAX: Final = 64_000_000
+DOWNLOAD_BYTES_MAX: Final = 64_000_000
+"""Of all files that are read together, with each archive as it is unpacked."""
+DOWNLOAD_FILES_MAX: Final = 1_000
+"""Of the files that an officer gives at once: more than two years of daily files."""
 
 _HEAD_CHARACTERS: Final = 20_000
 _DECLARED_ENCODING: Final = re.compile(rb"""<\?xml[^>]{0,60}encoding=["']([\w-]{1,20})["']""")
 _SINGLE_BYTE: Final = re.compile(r"(?i)iso-8859-[0-9]{1,2}|windows-125[0-8]")
 _NO_OPTIONS: Final = Options()
+_CODES: Final = {"file.size": "too_large", "file.columns": "columns"}
 _WHAT_WORKS: Final = _("Download the statement as camt.053, MT940, OFX, CSV or Excel.")
 
 
@@ -34,19 +49,74 @@ def read_statement_file(path: Path, options: Options = _NO_OPTIONS) -> Reading:
 
 
 def read_statements(data: bytes, options: Options = _NO_OPTIONS) -> Reading:
-    """Return the statements in the bytes of a file, and its problems. No content raises an exception."""
+    """Return the statements in a file or a zip archive, and its problems. No content raises an exception."""
     if len(data) > FILE_BYTES_MAX:
         return _refuse_large()
+    readings = read_download([data], options)
+    formats = dict.fromkeys(one.format for one in readings if one.format)
+    problems = tuple(problem for one in readings for problem in one.problems)
+    return Reading(
+        ", ".join(formats) or None, problems, tuple(one for some in readings for one in some.statements)
+    )
+
+
+def read_download(files: Iterable[bytes], options: Options, currency: str | None = None) -> list[Reading]:
+    """Read files and the files in archives, within limits for all of them together.
+
+    Args:
+        currency: counts where neither a file nor the options name one.
+    """
+    readings: list[Reading] = []
+    budget, count = Budget(), 0
+    try:
+        for name, data in _walk_files(files):
+            before, reading = replace(budget), _read_file(data, options, budget)
+            if currency and not options.currency and any(one.code == "currency" for one in reading.problems):
+                del reading
+                reading = _read_file(data, replace(options, currency=currency), budget := before)
+            check_count(count := count + sum(max(1, len(one.entries)) for one in reading.statements))
+            readings.append(replace(reading, problems=tuple(_place(one, name) for one in reading.problems)))
+    except (Refusal, Unreadable) as bad:
+        readings.append(Reading(None, (describe_refusal(bad),)))
+    return readings
+
+
+def _walk_files(files: Iterable[bytes]) -> Iterator[tuple[str, bytes]]:
+    room = DOWNLOAD_BYTES_MAX
+    for file in files:
+        for name, data in archives.unpack(file, room):
+            if (room := room - len(data)) < 0:
+                text = _("The files have more than {size:,} bytes in all. Import a shorter period.")
+                raise Refusal("too_large", "", text(size=DOWNLOAD_BYTES_MAX))
+            yield name, data
+
+
+def _place(problem: Problem, name: str) -> Problem:
+    """Return a problem with the name of its file in an archive."""
+    if not name:
+        return problem
+    file = printable(name[-100:])
+    return replace(
+        problem, where=_("{file}, {where}", file=file, where=problem.where) if problem.where else file
+    )
+
+
+def _read_file(data: bytes, options: Options, budget: Budget) -> Reading:
     findings = Findings(options)
     try:
-        _read(data, findings)
-    except Refusal as refusal:
-        return Reading(findings.format, (refusal.problem,))
-    except Unreadable as bad:
-        code = "too_large" if bad.code == "file.size" else "damaged"
-        text = _("The file cannot be read: {reason}.", reason=bad.text)
-        return Reading(findings.format, (Problem(code, "", text),))
+        _read(data, findings, budget)
+    except (Refusal, Unreadable) as bad:
+        return Reading(findings.format, (describe_refusal(bad),))
     return findings.finish()
+
+
+def describe_refusal(bad: Refusal | Unreadable) -> Problem:
+    """Return the problem after which a file was not read any further."""
+    if isinstance(bad, Refusal):
+        return bad.problem
+    return Problem(
+        _CODES.get(bad.code, "damaged"), "", _("The file cannot be read: {reason}.", reason=bad.text)
+    )
 
 
 def _refuse_large() -> Reading:
@@ -58,13 +128,13 @@ def _refuse_format(what: Message) -> Refusal:
     return Refusal("format", "", _("{what} {why}", what=what, why=_WHAT_WORKS))
 
 
-def _read(data: bytes, findings: Findings) -> None:
+def _read(data: bytes, findings: Findings, budget: Budget) -> None:
     if b"%PDF-" in data[:1024]:
         raise _refuse_format(_("A PDF file cannot be read."))
     if _is_archive(data):
         raise Refusal("format", "", _("This is an archive. Unpack it, and give the statement inside."))
     if workbook_files.is_workbook(data):
-        sheets = workbook_files.open_workbook("", data)
+        sheets = workbook_files.open_workbook("", data, None, budget)
         return tables.read_tables([sheet for sheet in sheets if not sheet.is_hidden], findings)
     encodings = _list_encodings(data)
     text = data.decode(encodings[0], errors="replace").lstrip("\ufeff")
@@ -81,8 +151,8 @@ def _read(data: bytes, findings: Findings) -> None:
     _check_is_table(head)
     is_ended = text.endswith(("\n", "\r", "\x1a"))
     del text
-    encoding = max(encodings, key=lambda one: _count_headings(data, one)) if encodings[1:] else encodings[0]
-    sheet = text_files.read_text("", data, encoding, headings.is_heading, None)
+    encoding = text_files.choose_encoding(data, encodings, headings.is_heading)
+    sheet = text_files.read_text("", data, encoding, headings.is_heading, None, budget)
     return tables.read_tables([sheet], findings, is_ended=is_ended)
 
 
@@ -101,11 +171,6 @@ def _list_encodings(data: bytes) -> list[str]:
             b"<".decode(name)
             return [name]
     return likely
-
-
-def _count_headings(data: bytes, encoding: str) -> int:
-    head = data[:_HEAD_CHARACTERS].decode(encoding, errors="replace")
-    return sum(map(headings.is_heading, re.split(r'[,;\t|"\r\n]+', head)))
 
 
 def _check_is_table(head: str) -> None:

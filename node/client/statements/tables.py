@@ -5,28 +5,27 @@ from collections.abc import Iterator
 from typing import Final
 
 from node.client.statements import providers
-from node.client.statements.cells import Amounts, Days, is_amount
+from node.client.statements.cells import Amounts, Days
 from node.client.statements.checks import Findings, Refusal, check_count, quote
 from node.client.statements.headings import (
-    HEAD_ROWS_MAX,
     MONEY,
     Layout,
     find_layout,
-    fold,
-    load_words,
     name_currency,
     name_row,
     read_cell_day,
-    read_text,
     refuse_columns,
 )
 from node.client.statements.model import Entry, Problem, Statement
+from node.client.statements.periods import find_period
 from node.client.statements.references import find_references
+from node.client.statements.sides import Sides
 from node.client.statements.table_balances import settle_balances
 from node.client.statements.table_rows import Contents, Line, Rows
 from node.common.i18n.message import _
-from node.common.spreadsheets.numbers import fits_currency, split_number
-from node.common.spreadsheets.sheets import Sheet, get_cell
+from node.common.spreadsheets.headings import HEAD_ROWS_MAX
+from node.common.spreadsheets.numbers import fits_currency, is_number
+from node.common.spreadsheets.sheets import Sheet, get_cell, read_cell
 
 _FILLER: Final = re.compile(r"[-/ ]*")
 """What banks write into a cell that has nothing."""
@@ -43,7 +42,7 @@ def read_tables(sheets: list[Sheet], findings: Findings, *, is_ended: bool = Tru
     """
     check_count(sum(len(sheet.rows) for sheet in sheets))
     for sheet in sheets:
-        if layout := find_layout(sheet, findings.options.columns):
+        if layout := find_layout(sheet, findings.options):
             findings.format = layout.format
             _Table(sheet, layout, findings).read(is_ended)
         elif (at := _find_entry(sheet)) is not None:
@@ -58,8 +57,8 @@ def read_tables(sheets: list[Sheet], findings: Findings, *, is_ended: bool = Tru
 def _find_entry(sheet: Sheet) -> int | None:
     """Return a row that looks like an entry, in a sheet without known headings."""
     for at, row in enumerate(sheet.rows[: 2 * HEAD_ROWS_MAX]):
-        if any(map(is_amount, row)) and any(
-            not is_amount(cell) and read_cell_day(sheet, cell) for cell in row
+        if any(map(is_number, row)) and any(
+            not is_number(cell) and read_cell_day(sheet, cell) for cell in row
         ):
             return at
     return None
@@ -77,81 +76,35 @@ class _Table:
         sheet, layout = self._sheet, self._layout
         end = providers.find_end(sheet, layout)
         days = Days(sheet, layout, self._findings.options.dates)
-        contents = Rows(sheet, layout, days, self._amounts).read(end, is_ended=is_ended)
+        rows = Rows(sheet, layout, days, self._amounts)
+        contents = rows.read(end, is_ended=is_ended)
         if layout.format != "table":
             providers.complete_contents(sheet, layout, contents, self._amounts, end)
-        moved = [line for line in contents.lines if line.amount]
-        if "amount" in layout.columns:
-            self._sign_amounts(moved)
-        else:
-            self._sign_debits([line for line in moved if line.column == "debit"])
+        first_day, last_day = find_period(sheet, layout, contents.lines, days.order)
+        Sides(sheet, layout, contents.lines).sign()
         lines, opening, closing, mismatch = settle_balances(sheet, layout, contents)
+        rows.check_footers(opening, closing)
+        account = self._find_account(contents)
+        if layout.format == "mpesa":
+            account = account and providers.name_mpesa_account(sheet, layout, account)
+            mismatch = mismatch and providers.explain_mpesa_mismatch(sheet, layout, lines, mismatch)
         entries = tuple(self._make_entry(line) for line in lines if line.amount)
-        skipped = contents.skipped + len(moved) - len(entries)
-        statement = Statement(self._find_account(contents), None, opening, closing, entries, skipped)
+        skipped = contents.skipped + sum(bool(line.amount) for line in contents.lines) - len(entries)
+        statement = Statement(
+            account, None, opening, closing, entries, skipped, first_day=first_day, last_day=last_day
+        )
         self._findings.add(statement, self._find_currencies(contents), mismatch)
 
     def _get(self, line: Line, name: str) -> str:
         column = self._layout.columns.get(name)
-        text = "" if column is None else read_text(get_cell(self._sheet.rows[line.at], column))
+        text = "" if column is None else read_cell(get_cell(self._sheet.rows[line.at], column))
         return "" if _FILLER.fullmatch(text) else text
-
-    def _refuse_side(self, line: Line) -> Refusal:
-        text = _(
-            "It is not clear whether this row is money in or money out. Download the statement with its "
-            "running balance, or in another format."
-        )
-        return Refusal("damaged", name_row(self._sheet, line.at), text)
-
-    def _sign_debits(self, debits: list[Line]) -> None:
-        """Make debits negative. Banks write them with or without a minus, and a correction the other way."""
-        negative = [line for line in debits if line.amount < 0]
-        if 0 < len(negative) < len(debits) and "balance" not in self._layout.columns:
-            raise self._refuse_side(negative[0])
-        if 2 * len(negative) <= len(debits):
-            for line in debits:
-                line.amount = -line.amount
-
-    def _sign_amounts(self, lines: list[Line]) -> None:
-        """Apply the column that says debit or credit, whatever its heading, to a single column of amounts."""
-        column = self._layout.columns.get("side")
-        if column is None and any(line.amount < 0 for line in lines):
-            return
-        if column is None and (column := self._find_side_column(lines)) is None:
-            self._check_marks(lines)
-            return
-        debits = []
-        for line in lines:
-            side = load_words("sides").get(fold(read_text(get_cell(self._sheet.rows[line.at], column))))
-            if side is None:
-                raise self._refuse_side(line)
-            line.column = side
-            debits += [line] if side == "debit" else []
-        self._sign_debits(debits)
-
-    def _find_side_column(self, lines: list[Line]) -> int | None:
-        """Return the column that calls an unsigned amount a debit."""
-        debit = {word for word, side in load_words("sides").items() if side == "debit"}
-        for line in lines:
-            for column, cell in enumerate(self._sheet.rows[line.at]):
-                if isinstance(cell, str) and column not in self._layout.texts and fold(cell) in debit:
-                    return column
-        return None
-
-    def _check_marks(self, lines: list[Line]) -> None:
-        """Refuse unsigned amounts among some that are marked CR, unless a running balance checks them."""
-        if "balance" in self._layout.columns:
-            return
-        numbers = (split_number(self._get(line, "amount")) for line in lines)
-        unmarked = [line for line, one in zip(lines, numbers, strict=True) if not (one and one.has_side)]
-        if 0 < len(unmarked) < len(lines):
-            raise self._refuse_side(unmarked[0])
 
     def _make_entry(self, line: Line) -> Entry:
         sheet, layout = self._sheet, self._layout
         row = sheet.rows[line.at]
-        more = [read_text(cell) for at in line.more for cell in sheet.rows[at] if isinstance(cell, str)]
-        cells = ["" if column in self._figures else read_text(cell) for column, cell in enumerate(row)]
+        more = [read_cell(cell) for at in line.more for cell in sheet.rows[at] if isinstance(cell, str)]
+        cells = ["" if column in self._figures else read_cell(cell) for column, cell in enumerate(row)]
         texts = [cells[column] for column in layout.texts if column < len(cells)]
         others = [cell for column, cell in enumerate(cells) if column not in layout.texts]
         entry = Entry(

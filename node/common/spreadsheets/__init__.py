@@ -1,1 +1,1 @@
-"""Read the cells of CSV files and workbooks as people and their programs write them."""
+"""Read the cells, headings, amounts and totals of tables as people and their programs write them."""

@@ -8,6 +8,7 @@ from node.common.i18n.message import Message, _, join_messages
 
 _LISTED: Final = 8
 """Cells or rows that a line for people names."""
+_SHOWN_CHARACTERS: Final = 40
 
 
 class CellRef(NamedTuple):
@@ -34,6 +35,11 @@ def list_some(items: Sequence[object]) -> Message:
     if len(items) <= _LISTED:
         return first
     return _("{first} and {more:,} more", first=first, more=len(items) - _LISTED)
+
+
+def quote(text: str) -> str:
+    """Return the beginning of a text from a file, safe to show."""
+    return repr(printable(text[:_SHOWN_CHARACTERS]))
 
 
 def printable(text: str) -> str:

@@ -8,8 +8,7 @@ from datetime import date
 from typing import Final
 
 from node.common.parsing import normalise
-from node.common.spreadsheets.numbers import unwrap
-from node.common.spreadsheets.sheets import SERIAL_END, Cell, from_serial
+from node.common.spreadsheets.sheets import SERIAL_END, Cell, from_serial, unwrap
 
 DAY_FIRST: Final = "dmy"
 MONTH_FIRST: Final = "mdy"
@@ -64,15 +63,15 @@ def read_day(cell: Cell, this_year: int, is_1904: bool = False) -> dict[str, dat
     return _list_days(found, this_year) if found else {}
 
 
-def find_days(text: str, this_year: int) -> Iterator[tuple[str, set[date]]]:
-    """Yield each date in a sentence: the words before it, and the days that it can mean."""
+def find_days(text: str, this_year: int) -> Iterator[tuple[str, dict[str, date]]]:
+    """Yield each date in a sentence: the words before it, and its days as `read_day` returns them."""
     plain = re.sub(r"(?<=\d{4})-(?=\d{1,2}[/.])", " - ", normalise(text).lower())
     found = sorted(
         (one for form in _INSIDE for one in form.finditer(plain)), key=lambda one: (one.start(), -one.end())
     )
     end = 0
     for one in found:
-        if one.start() >= end and (days := set(_list_days(one, this_year).values())):
+        if one.start() >= end and (days := _list_days(one, this_year)):
             yield plain[end : one.start()], days
             end = one.end()
 

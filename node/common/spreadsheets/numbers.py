@@ -5,7 +5,7 @@ from decimal import Decimal
 from typing import Final, NamedTuple
 
 from node.common.parsing import normalise
-from node.common.spreadsheets.sheets import Cell
+from node.common.spreadsheets.sheets import Cell, read_cell, unwrap
 
 _CURRENCY: Final = (
     r"(?:US|[ACR])?\$|[¥€£₹₦₵₱]|[A-Z]{3}|(?i:[KTU]?shs?|rs|kes|rmb|f ?cfa|frw|birr)\.?|元|人民币|GH[¢₵]"
@@ -15,7 +15,7 @@ _NUMBER: Final = re.compile(
     rf"(?P<digits>[.,]?[0-9](?:[0-9.,' ]*[0-9])?)(?:/[=-]|[.,]-|\.)? ?(?P<scale>万)? ?(?P<shut>\))? ?"
     rf"(?P<after>{_CURRENCY}|股)? ?(?P<end>[-)]|(?i:[cd]r)\.?)?"
 )
-_PLAIN: Final = re.compile(r"[0-9]{1,20}\.[0-9]{1,2}")
+_PLAIN: Final = re.compile(r"(-?)([0-9]{1,20}\.[0-9]{1,2})")
 _GROUPED: Final = re.compile(r"[0-9]*|[1-9][0-9]{0,2}(?:([.,' ])[0-9]{2,3}(?:\1[0-9]{2,3})*(?<=[0-9]{3}))")
 _NOTHING: Final = re.compile(rf"(?:{_CURRENCY})? ?(?:[-—]+|(?i:nil))")
 _DAMAGED: Final = re.compile(
@@ -57,8 +57,8 @@ def split_number(text: str) -> Written | None:
     """Take a number apart; None if it is none."""
     if text.isascii() and text.isdigit() and len(text) <= _DIGITS:
         return Written(text)
-    if _PLAIN.fullmatch(text):
-        return Written(text, mark=".")
+    if simple := _PLAIN.fullmatch(text):
+        return Written(simple[2], bool(simple[1]), ".")
     plain = unwrap(normalise(text))
     if len(plain) > _DIGITS:
         return None
@@ -87,6 +87,13 @@ def split_number(text: str) -> Written | None:
     )
 
 
+def split_cell(cell: Cell) -> Written | None:
+    """Take the number in a cell apart; None if it has none. A workbook's number has 15 digits."""
+    if isinstance(cell, int | float):
+        return Written(f"{Decimal(f'{abs(cell):.15g}'):f}", cell < 0, ".")
+    return split_number(read_cell(cell)) if isinstance(cell, str) else None
+
+
 def compute_units(number: Written, mark: str, decimals: int) -> int | None:
     """Return a number in units of so many decimals; None if it has more. Without a mark it has none."""
     whole, _, part = number.digits.partition(mark) if mark else (number.digits, "", "")
@@ -95,12 +102,6 @@ def compute_units(number: Written, mark: str, decimals: int) -> int | None:
         return None
     units = int((whole if whole.isdigit() else re.sub(r"\D", "", whole) or "0") + part.ljust(decimals, "0"))
     return -units if number.is_negative else units
-
-
-def convert_float(number: float, decimals: int) -> int | None:
-    """Return 15 digits of a workbook's number in units of so many decimals; None if it has more."""
-    scaled = Decimal(f"{number:.15g}").scaleb(decimals)
-    return int(scaled) if scaled == scaled.to_integral_value() else None
 
 
 def fits_currency(sign: str, asset: str) -> bool:
@@ -115,14 +116,9 @@ def fits_currency(sign: str, asset: str) -> bool:
 
 def is_number(cell: Cell) -> bool:
     """Return whether a cell is a number, or a dash for nothing."""
-    return isinstance(cell, int | float) or (isinstance(cell, str) and split_number(cell) is not None)
+    return isinstance(cell, int | float) or split_cell(cell) is not None
 
 
 def is_damaged(cell: Cell) -> bool:
     """Return whether a cell is an error, a formula without its value, or a number whose digits were lost."""
     return isinstance(cell, str) and _DAMAGED.fullmatch(unwrap(cell.strip())) is not None
-
-
-def unwrap(text: str) -> str:
-    """Return a text without what exports put around it to keep a spreadsheet from changing it."""
-    return text[2:-1] if text.startswith('="') and text.endswith('"') else text.removeprefix("'")

@@ -16,6 +16,10 @@ Row = list[Cell]
 ROWS_MAX: Final = 300_000
 """Rows of a sheet that hold something."""
 COLUMNS_MAX: Final = 256
+CELLS_MAX: Final = 5_000_000
+"""Of all sheets that are read together, with the empty ones between filled ones."""
+CHARACTERS_MAX: Final = 64_000_000
+"""In those cells. A workbook stores a text once, and can use it in any number of cells."""
 SERIAL_END: Final = 100_000
 """From this number on, no number is taken for a day."""
 UNCALCULATED: Final = "="
@@ -46,12 +50,39 @@ class Formulas:
 
 
 @dataclass(slots=True)
+class Budget:
+    """How much has been read, so that no file can exhaust the memory."""
+
+    cells: int = 0
+    characters: int = 0
+
+    def spend(self, cells: int, characters: int) -> None:
+        """Count what is about to be kept.
+
+        Raises:
+            Unreadable: `file.size`.
+        """
+        self.cells += cells
+        self.characters += characters
+        if self.cells > CELLS_MAX or self.characters > CHARACTERS_MAX:
+            text = _(
+                "it has more than {cells:,} cells or {characters:,} characters; split it, or delete columns "
+                "that are not needed",
+                cells=CELLS_MAX,
+                characters=CHARACTERS_MAX,
+            )
+            raise Unreadable("file.size", text)
+
+
+@dataclass(slots=True)
 class Sheet:
     """The rows that hold something, each with its number; a row ends with its last filled cell.
 
     Args:
         name: empty for a text file.
         fields: of a text file: how many each row had, empty ones too.
+        hidden: the numbers of the rows that a workbook hides or filters out.
+        may_lack_results: the workbook has formulas, and none has a result other than 0 or an empty text.
         is_named: whether people need the name to find the sheet.
     """
 
@@ -60,14 +91,17 @@ class Sheet:
     rows: list[Row] = field(default_factory=list)
     numbers: list[int] = field(default_factory=list)
     fields: list[int] = field(default_factory=list)
+    hidden: set[int] = field(default_factory=set)
+    may_lack_results: bool = False
     is_named: bool = False
     is_hidden: bool = False
     is_1904: bool = False
     encoding: str = ""
     separator: str = ""
     formulas: Formulas = field(default_factory=Formulas)
+    budget: Budget = field(default_factory=Budget)
 
-    def add(self, number: int, row: Row) -> None:
+    def add(self, number: int, row: Row, *, is_hidden: bool = False) -> None:
         """Add a row that holds something.
 
         Raises:
@@ -77,6 +111,10 @@ class Sheet:
             raise self.refuse_wide(name_cell(len(row) - 1, number))
         if len(self.rows) >= ROWS_MAX:
             raise too_many_cells()
+        characters = 0 if self.separator else sum([len(cell) for cell in row if isinstance(cell, str)])
+        self.budget.spend(len(row), characters)
+        if is_hidden:
+            self.hidden.add(number)
         self.rows.append(row)
         self.numbers.append(number)
 
@@ -97,7 +135,10 @@ class Sheet:
 def list_filled(sheets: list[Sheet]) -> list[Sheet]:
     """Return the sheets of a workbook that hold something, and mark those whose name helps to find them."""
     filled = [sheet for sheet in sheets if sheet.rows]
+    counts = [sheet.formulas for sheet in sheets]
+    may_lack_results = any(one.blank for one in counts) and not any(one.filled for one in counts)
     for sheet in filled:
+        sheet.may_lack_results = may_lack_results
         is_default = re.fullmatch(r"(Sheet|工作表) ?\d*", sheet.name)
         sheet.is_named = len(filled) > 1 or not (is_default or sheet.name == sheet.file.rpartition(".")[0])
     return filled
@@ -143,6 +184,16 @@ def show(cell: Cell) -> str:
     if isinstance(cell, float):
         return f"{cell:.15G}"
     return "" if cell is None else str(cell)
+
+
+def unwrap(text: str) -> str:
+    """Return a text without what exports put around it to keep a spreadsheet from changing it."""
+    return text[2:-1] if text.startswith('="') and text.endswith('"') else text.removeprefix("'")
+
+
+def read_cell(cell: Cell) -> str:
+    """Return a cell as text, without the marks that keep a spreadsheet from taking it for a number."""
+    return "" if cell is None else unwrap(show(cell)).removeprefix("`").strip()
 
 
 def format_row(row: Row) -> str:

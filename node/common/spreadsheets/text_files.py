@@ -4,15 +4,18 @@ import csv
 import io
 import re
 from collections import Counter
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from itertools import islice
 from typing import Final
 
 from node.common.i18n.message import _
-from node.common.spreadsheets.sheets import Row, Sheet, Unreadable
+from node.common.spreadsheets.headings import HEAD_ROWS_MAX
+from node.common.spreadsheets.sheets import Budget, Row, Sheet, Unreadable, too_many_cells
 
 SEPARATORS: Final = ",;\t|"
+SEPARATORS_MAX: Final = 1_000_000
+"""In one row, however many of its fields are empty."""
 
 _MARKS: Final = (
     (b"\xef\xbb\xbf", "utf-8"),
@@ -33,7 +36,7 @@ _ODD: Final = re.compile(
 _UNSEEN: Final = re.compile("[\ufeff\u200b\u200e\u200f\u202a\u202c\u2060\x1a]")
 _SAMPLE_WORDS: Final = 2_000
 _SAMPLE_ROWS: Final = 200
-_HEAD_ROWS: Final = 30
+_SAMPLE_BYTES: Final = 200_000
 
 
 def list_encodings(data: bytes) -> dict[str, str]:
@@ -60,8 +63,23 @@ def list_encodings(data: bytes) -> dict[str, str]:
     return {encoding: " ".join(found[:3])[:60] for encoding, found in best.items()}
 
 
+def choose_encoding(data: bytes, likely: Sequence[str], is_heading: Callable[[str], bool]) -> str:
+    """Return the encoding in which most headings are known, or else the first."""
+
+    def count_headings(encoding: str) -> int:
+        head = data[: _SAMPLE_BYTES // 10].decode(encoding, errors="replace")
+        return sum(map(is_heading, re.split(r'[,;\t|"\r\n]+', head)))
+
+    return max(likely, key=count_headings) if likely[1:] else next(iter(likely), "utf-8")
+
+
 def read_text(
-    file: str, data: bytes, encoding: str, is_heading: Callable[[str], bool], head: int | None
+    file: str,
+    data: bytes,
+    encoding: str,
+    is_heading: Callable[[str], bool],
+    head: int | None,
+    budget: Budget | None = None,
 ) -> Sheet:
     """Return the sheet of a text file; with `head`, only so many rows.
 
@@ -79,9 +97,13 @@ def read_text(
         )
     said = re.match(r"sep=([,;\t|])[\r\n]+", text)  # A line for Excel, which does not count it as a row.
     text = text[said.end() :] if said else text
-    separator = said[1] if said else max(SEPARATORS, key=lambda one: _rate_separator(text, one, is_heading))
-    sheet = Sheet(file, encoding=encoding.removesuffix("-le").removesuffix("-be"), separator=separator)
-    for number, fields in enumerate(_split_checked(text, separator), 1):
+    sample = text[:_SAMPLE_BYTES].encode()
+    separator = said[1] if said else max(SEPARATORS, key=lambda one: _rate_separator(sample, one, is_heading))
+    shown = encoding.removesuffix("-le").removesuffix("-be")
+    sheet = Sheet(file, encoding=shown, separator=separator, budget=budget or Budget())
+    data = text.encode()  # One character beyond Latin-1 makes a text take two or four bytes for each.
+    del text
+    for number, fields in enumerate(_split_checked(data, separator), 1):
         row: Row = [one.rstrip() or None for one in fields]
         while row and row[-1] is None:
             row.pop()
@@ -96,7 +118,7 @@ def read_text(
 def _sample_words(data: bytes, encodings: tuple[str, ...]) -> dict[str, list[str]]:
     """Return the first words beyond ASCII, in each encoding that can read the whole."""
     words = {}
-    lines = b"\n".join(islice((line for line in data.splitlines() if not line.isascii()), _SAMPLE_WORDS))
+    lines = b"".join(islice((line for line in io.BytesIO(data) if not line.isascii()), _SAMPLE_WORDS))
     for encoding in encodings:
         with suppress(UnicodeDecodeError):
             data.decode(encoding)
@@ -106,33 +128,45 @@ def _sample_words(data: bytes, encodings: tuple[str, ...]) -> dict[str, list[str
     return words
 
 
-def _split(text: str, separator: str, *, strict: bool = False) -> Iterator[list[str]]:
-    is_spaced = f'{separator} "' in text
-    return csv.reader(
-        io.StringIO(text, newline=""), delimiter=separator, skipinitialspace=is_spaced, strict=strict
-    )
+def _split(data: bytes, separator: str, *, strict: bool = False) -> Iterator[list[str]]:
+    separators = 0
+
+    def walk_lines() -> Iterator[str]:
+        """Stop before a row of millions of fields, which would take the memory before it is refused."""
+        nonlocal separators
+        for line in io.TextIOWrapper(io.BytesIO(data), "utf-8", newline=""):
+            if (separators := separators + line.count(separator)) > SEPARATORS_MAX:
+                raise too_many_cells()
+            yield line
+
+    is_spaced = f'{separator} "'.encode() in data
+    for row in csv.reader(walk_lines(), delimiter=separator, skipinitialspace=is_spaced, strict=strict):
+        separators = 0
+        yield row
 
 
-def _rate_separator(text: str, separator: str, is_heading: Callable[[str], bool]) -> tuple[bool, int, int]:
+def _rate_separator(
+    sample: bytes, separator: str, is_heading: Callable[[str], bool]
+) -> tuple[bool, int, int]:
     """Return whether it sets known headings apart, how many rows get as many fields, and how many fields."""
     rows: list[list[str]] = []
     with suppress(csv.Error):
-        rows.extend(islice(_split(text[:200_000], separator), _SAMPLE_ROWS))
-    has_headings = any(sum(map(is_heading, row[:50])) > 1 for row in rows[:_HEAD_ROWS])
+        rows.extend(islice(_split(sample, separator), _SAMPLE_ROWS))
+    has_headings = any(sum(map(is_heading, row[:50])) > 1 for row in rows[:HEAD_ROWS_MAX])
     counts = Counter(len(row) for row in rows if len(row) > 1)
     return has_headings, *max(((count, fields) for fields, count in counts.items()), default=(0, 0))
 
 
-def _split_checked(text: str, separator: str) -> Iterator[list[str]]:
+def _split_checked(data: bytes, separator: str) -> Iterator[list[str]]:
     """Yield the rows; a stray quotation mark may stand anywhere, but never swallow the rows after it."""
     done = 0
     with suppress(csv.Error):
-        for row in _split(text, separator, strict=True):
+        for row in _split(data, separator, strict=True):
             done += 1
             yield row
         return
     with suppress(csv.Error):
-        for row in islice(_split(text, separator), done, None):
+        for row in islice(_split(data, separator), done, None):
             if any("\n" in one or "\r" in one for one in row):
                 break
             done += 1

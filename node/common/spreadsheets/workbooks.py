@@ -4,16 +4,16 @@ The cells are read with expat, since openpyxl takes over twice as long for them 
 was never computed as an empty cell.
 """
 
-import io
 import posixpath
 import zipfile
-import zlib
 from collections.abc import Callable
 from contextlib import suppress
+from dataclasses import replace
 from typing import Final
 from xml.parsers import expat
 
 from node.common.i18n.message import _
+from node.common.spreadsheets.archives import DAMAGE, open_archive
 from node.common.spreadsheets.cell_formats import (
     STANDARD_FORMATS,
     Style,
@@ -23,8 +23,10 @@ from node.common.spreadsheets.cell_formats import (
     read_style,
 )
 from node.common.spreadsheets.sheets import (
+    CELLS_MAX,
     COLUMNS_MAX,
     UNCALCULATED,
+    Budget,
     Cell,
     Row,
     Sheet,
@@ -36,6 +38,10 @@ from node.common.spreadsheets.sheets import (
 UNPACKED_BYTES_MAX: Final = 400_000_000
 INDEX_BYTES_MAX: Final = 4_000_000
 """Of each part that holds no cells: the list of sheets, the links between parts, and the styles."""
+TOKEN_BYTES_MAX: Final = 1_000_000
+"""Of one text or tag in a sheet; a spreadsheet allows 32,767 characters in a cell."""
+DEPTH_MAX: Final = 100
+"""Of the elements in a sheet."""
 
 _COLUMNS: Final = {name_cell(column): column for column in range(COLUMNS_MAX)}
 _READ: Final = frozenset((
@@ -43,10 +49,8 @@ _READ: Final = frozenset((
     "dxfs", "xf", "alignment",
 ))  # fmt: skip
 """The elements that matter in the parts that hold no cells."""
-_DAMAGE: Final = (
-    zipfile.BadZipFile, zlib.error, expat.ExpatError, EOFError, LookupError, ValueError, RuntimeError,
-    OSError,
-)  # fmt: skip
+_CHUNK_BYTES: Final = 1 << 16
+_SHORTEST_CELL: Final = len("<c><v>1</v></c>")
 
 Attributes = dict[str, str]
 
@@ -55,7 +59,7 @@ class _Enough(Exception):
     """End parsing: the rows that were asked for are there."""
 
 
-def read_workbook(file: str, data: bytes, head: int | None = None) -> list[Sheet]:
+def read_workbook(file: str, data: bytes, head: int | None, budget: Budget) -> list[Sheet]:
     """Return the sheets of a workbook.
 
     Args:
@@ -65,7 +69,7 @@ def read_workbook(file: str, data: bytes, head: int | None = None) -> list[Sheet
         Unreadable: it is damaged, too large, or has entities in its XML.
     """
     try:
-        with zipfile.ZipFile(io.BytesIO(data)) as archive:
+        with open_archive(data) as archive:
             if sum(entry.file_size for entry in archive.infolist()) > UNPACKED_BYTES_MAX:
                 raise Unreadable(
                     "file.size",
@@ -74,15 +78,15 @@ def read_workbook(file: str, data: bytes, head: int | None = None) -> list[Sheet
                         most=UNPACKED_BYTES_MAX,
                     ),
                 )
-            return _read_sheets(file, archive, head)
-    except _DAMAGE:
+            return _read_sheets(file, archive, head, budget)
+    except (*DAMAGE, expat.ExpatError):
         raise Unreadable(
             "file.kind",
             _("this is not an xlsx workbook, or it is damaged; open it and save it again as .xlsx or .csv"),
         ) from None
 
 
-def _read_sheets(file: str, archive: zipfile.ZipFile, head: int | None) -> list[Sheet]:
+def _read_sheets(file: str, archive: zipfile.ZipFile, head: int | None, budget: Budget) -> list[Sheet]:
     book = dict(_read_links(archive, "").values())["officeDocument"]
     links = _read_links(archive, book)
     parts = {kind: path for kind, path in links.values() if _find_part(archive, path)}
@@ -98,12 +102,22 @@ def _read_sheets(file: str, archive: zipfile.ZipFile, head: int | None) -> list[
         kind, path = links[next(value for key, value in entry.items() if key.endswith(":id"))]
         if kind == "worksheet" and path.lower() not in seen:
             seen.add(path.lower())
-            sheet = Sheet(
-                file, entry["name"], is_hidden=entry.get("state", "visible") != "visible", is_1904=is_1904
-            )
+            is_hidden = entry.get("state", "visible") != "visible"
+            sheet = Sheet(file, entry["name"], is_hidden=is_hidden, is_1904=is_1904, budget=budget)
+            if head is None:
+                _check_cells(archive, path, replace(budget))
             _Cells(sheet, strings.strings, styles, head, calculation).read(archive, path)
             sheets.append(sheet)
     return list_filled(sheets)
+
+
+def _check_cells(archive: zipfile.ZipFile, path: str, budget: Budget) -> None:
+    """Refuse a sheet with too many values before it is parsed, which takes fifty times as long."""
+    entry = _find_part(archive, path)
+    if entry and entry.file_size > (CELLS_MAX - budget.cells) * _SHORTEST_CELL:
+        with archive.open(entry) as part:
+            while chunk := part.read(_CHUNK_BYTES):
+                budget.spend(chunk.count(b"</v>") + chunk.count(b"</is>"), 0)
 
 
 def _find_part(archive: zipfile.ZipFile, path: str) -> zipfile.ZipInfo | None:
@@ -201,48 +215,61 @@ class _Cells:
         self._is_manual = calculation.get("calcMode") == "manual"
         self._has_placeholders = calculation.get("fullCalcOnLoad") in ("1", "true")
         self._sheet, self._styles, self._head = sheet, styles, head
-        self._number, self._column = 0, -1
+        self._number, self._column, self._depth = 0, -1, 0
         self._row: Row = []
         self._cell: Attributes = {}
         self._text: list[str] = []
         self._value: list[str] = []
-        self._is_formula = self._is_phonetic = False
+        self._is_formula = self._is_phonetic = self._is_hidden = False
 
     def read(self, archive: zipfile.ZipFile, path: str) -> None:
         parser = _make_parser(self._start)
         parser.EndElementHandler = self._end
         parser.CharacterDataHandler = self._text.append
         with archive.open(_find_part(archive, path) or path) as part, suppress(_Enough):
-            parser.ParseFile(part)
+            while chunk := part.read(_CHUNK_BYTES):
+                parser.Parse(chunk)
+                pending = sum(map(len, (*self._text, *self._value))) + len(self._value)
+                if max(pending, part.tell() - parser.CurrentByteIndex) > TOKEN_BYTES_MAX:
+                    raise ValueError("a text or a tag is too long")
+            parser.Parse(b"", True)
 
     def _start(self, name: str, attributes: Attributes) -> None:
         self._text.clear()
+        self._depth += 1
+        if self._depth > DEPTH_MAX:
+            raise ValueError("the elements are nested too deeply")
         if name == "c":
             self._cell, self._is_formula = attributes, False
         elif name == "row":
             self._number, self._column, self._row = int(attributes.get("r", self._number + 1)), -1, []
+            self._is_hidden = attributes.get("hidden") in ("1", "true") or attributes.get("ht") == "0"
         elif name == "rPh":
             self._is_phonetic = True
         elif ":" in name:
+            self._depth -= 1
             self._start(name.rpartition(":")[2], attributes)
 
     def _end(self, name: str) -> None:
+        self._depth -= 1
         if name == "v" or (name == "t" and not self._is_phonetic):
             self._value += self._text
         elif name == "c":
             self._end_cell()
         elif name == "row" and self._row:
-            self._sheet.add(self._number, self._row)
+            self._sheet.add(self._number, self._row, is_hidden=self._is_hidden)
             if len(self._sheet.rows) == self._head:
                 raise _Enough
         elif name == "si":
             self.strings.append(clean_text("".join(self._value)))
+            self._sheet.budget.spend(1, len(self.strings[-1]))
             self._value.clear()
         elif name == "f":
             self._is_formula = True
         elif name == "rPh":
             self._is_phonetic = False
         elif ":" in name:
+            self._depth += 1
             self._end(name.rpartition(":")[2])
 
     def _end_cell(self) -> None:

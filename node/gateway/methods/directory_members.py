@@ -2,17 +2,19 @@
 the entries that they sign themselves. Members cannot search.
 """
 
-from typing import Any, Final, Literal, TypeAlias
+from typing import Annotated, Any, Final, Literal, TypeAlias
 
 import msgspec
 
 from node.backoffice.directory.details import read_phone, shorten_name
 from node.backoffice.directory.drafts import draft_own_entry
 from node.backoffice.directory.reading import find_member_number
-from node.backoffice.directory.search import SearchIndex, read_member_number
+from node.backoffice.directory.search import SearchIndex, compare_names, read_member_number
 from node.client.json_values import to_hex
+from node.client.lists.lines import MEMBERS_ASKED_MAX
 from node.common.i18n.message import _
 from node.common.rpc_errors import RpcFailure
+from node.common.spreadsheets.lists import NAME_CHARS_MAX
 from node.gateway.directory_access import UNAVAILABLE, find_names, load_index, open_files
 from node.gateway.dispatch import Method, Scope
 from node.gateway.method_access import Access
@@ -38,6 +40,9 @@ from protocol.contracts.security.records import GUARANTEE
 from protocol.contracts.voting.elections import CANDIDATES
 from protocol.types import Address
 from protocol.vm.view import View
+
+WRONG_NAMES_MAX: Final = 5
+"""A comparison ends with so many, or one wrong file would use up a day's lookups."""
 
 OwnKindName: TypeAlias = Literal["nominees", "destinations", "staff_numbers"]
 _OWN_KINDS: Final = {
@@ -101,6 +106,50 @@ def _list_meant(call: Call, view: View, index: SearchIndex, text: str) -> list[A
     if read_phone(text) and files is None:
         raise RpcFailure("directory.not_here")
     return meant if files is None else meant + find_holders(files, index, text)
+
+
+class NamedPayee(Params):
+    """A member number, and the name that a list has beside it."""
+
+    member: Number
+    name: Annotated[str, msgspec.Meta(max_length=NAME_CHARS_MAX)]
+
+
+class NamedPayeesParams(Params):
+    """The payees of a list."""
+
+    payees: Annotated[list[NamedPayee], msgspec.Meta(max_length=MEMBERS_ASKED_MAX)]
+
+
+class PayeeCheck(Form):
+    """Whether a name is the member's; null if that cannot be told. If it is not, `name` is the short name."""
+
+    agrees: bool | None
+    name: str | None
+
+
+async def check_payees(call: Call, params: NamedPayeesParams) -> list[PayeeCheck]:
+    """Compare names with the directory.
+
+    A name that agrees tells the caller nothing new. A wrong one counts as a lookup, and without lookups left
+    nothing is compared, so that nobody can search the directory by guessing.
+    """
+    own, lookups = _get_member(call, "directory_checkPayees"), call.service.directory.lookups
+    names, checks, wrong = (await load_index(call)).names, list[PayeeCheck](), 0
+    with call.view() as view:
+        members = [find_member(view, one.member) for one in params.payees]
+    if names:
+        lookups.check(own, call.now())
+    for payee, member in zip(params.payees, members, strict=True):
+        known = names.get(member.account, "") if member else ""
+        agrees = compare_names(known, payee.name)
+        if agrees is False:
+            lookups.count(own, f"{payee.member} {payee.name}", call.now())
+            wrong += 1
+        checks.append(PayeeCheck(agrees, shorten_name(known) if agrees is False else None))
+        if wrong == WRONG_NAMES_MAX:
+            break
+    return checks
 
 
 # --- the parties of a loan, and candidates
@@ -218,6 +267,17 @@ METHODS: tuple[Method[Any], ...] = (
         (*UNAVAILABLE, "directory.no_payee", "directory.ambiguous_payee", "directory.too_many_lookups"),
         access=ACCOUNT_HOLDERS,
         param_texts=_TEXTS,
+    ),
+    Method(
+        "directory_checkPayees",
+        NamedPayeesParams,
+        list[PayeeCheck],
+        "For a member: whether the names in a list belong to its member numbers. The answer ends with the "
+        "fifth that does not.",
+        check_payees,
+        ("directory.loading", "directory.too_many_lookups"),
+        access=ACCOUNT_HOLDERS,
+        param_texts={"payees": "each with a `member` number and a `name`"},
     ),
     Method(
         "directory_getParties",

@@ -18,6 +18,7 @@ from protocol.contracts.bank import (
     payout_requests,
     payroll_records,
     queries,
+    reading_options,
     reconciled_days,
     records,
     statements,
@@ -138,6 +139,7 @@ VERSION_2: Final = replace(
         unreconciled.UNRECONCILED,
         payees.PAYEES,
         tokens.CHECKED_BALANCES,
+        reading_options.READING_OPTIONS,
     ),
     methods=(
         *CONTRACT.methods,
@@ -145,6 +147,7 @@ VERSION_2: Final = replace(
         tokens.reconcile_token_account,
         corrections.withdraw_entry,
         corrections.move_entry,
+        reading_options.set_reading_options,
     ),
     errors=(*CONTRACT.errors, *BankControlError.types()),
 )

@@ -46,6 +46,12 @@ class BankRules(RuleSet, contract=37):
         "Pay-outs go only to present and former members, verified applicants, and payees whom two officers "
         "have approved.",
     )
+    reading_options = since(
+        2,
+        "Two officers can store how the statements of an account are read.",
+        method="set_reading_options",
+        for_members=False,
+    )
 
     TRANSITIONS = ((2, "These rules apply once version 2 of the contract controls is in force too."),)
 

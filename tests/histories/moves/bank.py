@@ -260,6 +260,12 @@ def reconcile_tokens(history):
         history.call("bank.reconcile_token_account", by=history.officer("treasurer"), **given)
 
 
+@moves.add("set_reading_options", weight=0.2)
+def set_reading_options(history):
+    dates = history.pick("", "dmy", "mdy")
+    history.call("bank.set_reading_options", by=history.officer("treasurer"), account=1, dates=dates)
+
+
 @moves.add("approve_payee", weight=0.3)
 def approve_payee(history):
     history.call("bank.approve_payee", by=history.officer("treasurer"))

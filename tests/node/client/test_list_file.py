@@ -5,12 +5,15 @@ from pathlib import Path
 import pytest
 from openpyxl import Workbook
 
+from node.backoffice.directory.search import compare_names
 from node.client import Failure
 from node.client.lists import list_file
 from node.client.profile import Connection, Profile
 from node.client.transactions import Asset
 from node.common.parsing import BadInput
+from node.common.spreadsheets.headings import HEAD_ROWS_MAX
 from node.devtools.localnet.demo_genesis import demo_address, make_genesis
+from tests.node.common.saved_tables import list_variants
 from tests.node.operators import make_operators
 
 KES, BO, CY = Asset(1, "KES", 2), demo_address("bo"), demo_address("cy")
@@ -30,7 +33,7 @@ def read(profile, tmp_path):
         path = text if isinstance(text, Path) else tmp_path / "list.csv"
         if isinstance(text, str):
             path.write_bytes(text.replace("@", profile.format_address(CY)).encode(encoding))
-        lines, problems = list_file.read_list(path, KES, profile, lambda numbers: {2: BO, 3: CY})
+        lines, problems, __ = list_file.read_list(path, KES, profile, lambda _: {2: BO, 3: CY}, lambda _: [])
         return [line[1:] for line in lines], {row: str(why) for row, why in problems}
 
     return run
@@ -83,9 +86,10 @@ def test_a_doubtful_row_is_named_with_its_cause(read, text, row, cause):
     [
         ("", "row of headings"),
         ("who,what\nbo,5", "row of headings"),
-        ("title\n" * list_file.HEAD_ROWS + "payee,amount\nbo,5", "row of headings"),
+        ("title\n" * HEAD_ROWS_MAX + "payee,amount\nbo,5", "row of headings"),
         ("payee,amount,net pay\nbo,5,4", "mean the same"),
         ("payee,amount (USD)\nbo,5", "must be in KES"),
+        ("payee,Amount USD\nbo,5", "must be in KES"),
         ("payee,amount (thousands)\nbo,5", "must be in KES"),
         ('payee,amount\n"bo,5\nbo,6\n', "quotation mark"),
     ],
@@ -124,3 +128,29 @@ def test_a_payee_can_be_a_member_number_but_not_a_number_of_another_kind(read):
 def test_a_last_row_with_the_count_and_the_total_pays_no_member(read):
     lines, problems = read("payee,amount\nbo,1\n3,2\n2,3")
     assert len(lines) == 2 and "count and total" in problems[4]
+
+
+def test_a_list_that_is_saved_in_another_way_pays_the_same(read, tmp_path):
+    text = "Member No,Name,Amount KES\n2,Bo Müller,1250.50\n3,Cy,3000.00\nTotal,,4250.50\n"
+    for name, content in list_variants(text).items():
+        (tmp_path / "list").write_bytes(content)
+        assert read(tmp_path / "list") == ([(BO, 125_050), (CY, 300_000)], {}), name
+
+
+@pytest.mark.parametrize(
+    ("known", "written", "agrees"),
+    [
+        ("Bo Varesco", "VARESCO, Bo", True),
+        ("Bo Kim Müller", "Mr. B. Muller", True),
+        ("王小明", "王 小明", True),
+        ("Kai Varesco", "Bo Varesco", False),
+        ("Kai Varesco", "B. Varesco", False),
+        ("Kai Varesco", "Bo", False),
+        ("王小明", "王小红", False),
+        ("Kai Varesco", "Varesco", None),
+        ("Kai Varesco", "K. V.", None),
+        ("", "Kai Varesco", None),
+    ],
+)
+def test_a_name_agrees_only_if_it_cannot_be_a_relatives(known, written, agrees):
+    assert compare_names(known, written) is agrees

@@ -164,6 +164,7 @@ def make_params(village: Village, tx_id: str) -> dict[str, dict[str, Any]]:
         "counter_share": {"officer": bo, "tx": to_hex(payment.encode())},
         "counter_simulate": {"officer": bo, "tx": to_hex(payment.encode())},
         "directory_computeTags": {"numbers": ["1"]},
+        "directory_checkPayees": {"payees": [{"member": BO_MEMBER, "name": "Bo"}]},
         "directory_findPayee": {"text": str(BO_MEMBER)},
         "directory_getDocument": {"commitment": to_hex(digest)},
         "directory_getOwnEntry": {"account": bo, "kind": "nominees"},

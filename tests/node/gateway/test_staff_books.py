@@ -188,7 +188,7 @@ def check_list(town, text, reference="wages"):
 
 
 def test_a_payment_list_names_its_bad_rows_and_pays_nobody_twice(town, monkeypatch):
-    bad = check_list(town, "Name,Member no.,Amount\nA,6,10\nB,99,10\nC,x,10\nD,11,10\nE,5,-1\n")
+    bad = check_list(town, "Name,Member no.,Amount\nTumaini,6,10\nB,99,10\nC,x,10\n,11,10\nE,5,-1\n")
     assert [one["row"] for one in bad["problems"]] == [3, 4, 5, 6] and bad["next"] == []
     rows, payer = "member no,amount\n6,10\n6,10\n5,20\n", who("treasurer")
     assert [one["row"] for one in check_list(town, rows)["next"]] == [2, 3, 4]

@@ -133,6 +133,7 @@ def test_a_payment_list_shows_its_bad_rows_and_is_paid_once(office, tmp_path):
         treasurer.fill("Reference", "Wages")
         treasurer.click("Check the list")
         treasurer.see("there is no member 99" if name == "bad.csv" else "Tumaini Wambiro no. 6")
+    treasurer.see("Rows that are paid by member number alone: 2")
     inspect(treasurer, "accounting-batch")
     treasurer.click("Pay 2 members")
     treasurer.sign("Make 2 payments of 750.50 KES in all")

@@ -16,6 +16,7 @@ from tests.node.cli.member.bank_town import (  # noqa: F401
     town,
 )
 from tests.node.cli.member.test_bank import write_table
+from tests.node.common.saved_tables import pack
 from tests.web.staff import bank_steps as steps
 from tests.web.staff.books import select
 from tests.web.staff.inspection import inspect
@@ -157,3 +158,30 @@ def test_an_unreadable_file_names_its_cause_and_a_wrong_posting_is_corrected(off
     clerk.sign("This is a correction.", "Member Thirteen", button="File for approval")
     steps.approve_next(treasurer, "back from where it was posted", "to Member Thirteen")
     assert (free(office, 12), free(office, 13)) == (300_00, 30_00)
+
+
+def test_options_are_stored_with_the_account_and_an_archive_is_approved_with_its_files(office, tmp_path):
+    clerk, treasurer, before = office.laptop(CLERK), office.laptop(TREASURER), free(office, 12)
+    row = "Tag,Text,Betrag,Saldo\n{:02}/03/2027,{},1.00,{}.00\n"
+    files = {f"{day}.csv": row.format(day, M12, 20_000 + day) for day in range(1, 10)}
+    for name, text in files.items():
+        (tmp_path / name).write_text(text)
+    (tmp_path / "march.zip").write_bytes(pack(files))
+    steps.choose_statement(clerk, tmp_path / "march.zip")
+    clerk.see("The statement was not imported.")
+    clerk.fill("Columns from left to right, if the headings are not recognised", "day,text,amount,balance")
+    select(clerk, "dates", "Day first")
+    clerk.click("Read the files again")
+    clerk.see("With these entries, the books agree with the statement.")
+    clerk.click("Store these options with the account")
+    clerk.sign("day,text,amount,balance", button="Send for approval")
+    steps.approve_next(treasurer, "day,text,amount,balance")
+    clerk.click("Choose other files")
+    steps.import_statement(clerk, tmp_path / "march.zip")
+    steps.choose_statement(treasurer, *(tmp_path / name for name in files))
+    treasurer.see("Tables are read with the account’s options: Day first · day,text,amount,balance")
+    inspect(treasurer, "bank-stored-options")
+    treasurer.click("Approve and post")
+    treasurer.sign("20,009.00", button="Confirm")
+    steps.post_parts(treasurer)
+    assert free(office, 12) - before == 9_00

@@ -115,3 +115,20 @@ def test_the_worked_example_needs_no_terminal(town, browser, phone):
         assert {row[1].removeprefix("Member "): row[-1] for row in rows} == NEXT_LIST["expect"]["rows"]
         inspect(clerk, "payroll-months")
         check_end(coop)
+
+
+@pytest.mark.slow
+def test_an_officer_names_the_columns_of_a_schedule(town, browser, tmp_path):
+    sign_mandate(town, 21)
+    (path := tmp_path / "own.csv").write_text("Namba,Jina,Mkopo,Akiba\nT-0101,Member 21,13000.00,700.00\n")
+    with open_office(town, browser) as office:
+        clerk = office.laptop(CLERK)
+        make_list(office, clerk, "2027-03")
+        clerk.click("Options for reading the files")
+        clerk.fill(
+            "Columns from left to right, if the headings are not recognised", "staff,name,amount,amount"
+        )
+        inspect(clerk, "payroll-columns")
+        clerk.choose("Choose a file", path)
+        clerk.click("Send for approval")
+        clerk.sign("with a total of 13,700.00", button="File for approval")

@@ -12,11 +12,12 @@ from node.backoffice.importer.parsing.field_labels import FIELD_LABELS
 from node.backoffice.importer.parsing.findings import Choice, Finding
 from node.backoffice.importer.parsing.layout import Layout
 from node.backoffice.importer.parsing.questions import Findings
-from node.backoffice.importer.parsing.synonyms import Meaning, fold
+from node.backoffice.importer.parsing.synonyms import Meaning
 from node.backoffice.importer.parsing.time_units import parse_unit
 from node.common.i18n.message import _
 from node.common.spreadsheets.cell_refs import CellRef
 from node.common.spreadsheets.dates import read_day
+from node.common.spreadsheets.headings import fold
 from node.common.spreadsheets.numbers import is_damaged, split_number
 from node.common.spreadsheets.sheets import UNCALCULATED, Cell, get_cell, name_cell, show
 

@@ -1,7 +1,7 @@
 """What members own: shares, savings and free balances."""
 
 from collections import defaultdict
-from collections.abc import Sequence
+from collections.abc import Container, Sequence
 from typing import Final
 
 from node.backoffice.importer.parsing.column_fields import Column, Kind
@@ -9,7 +9,7 @@ from node.backoffice.importer.parsing.findings import Choice, Finding
 from node.backoffice.importer.parsing.member_list import Person
 from node.backoffice.importer.parsing.product_names import choose_product, name_in_title, read_products
 from node.backoffice.importer.parsing.share_units import settle_share_unit
-from node.backoffice.importer.parsing.statuses import WRONG, check_closed_savings
+from node.backoffice.importer.parsing.statuses import WRONG
 from node.backoffice.importer.parsing.typed_table import Table
 from node.backoffice.importer.source_data import OldDeposit
 from node.common.i18n.message import _
@@ -22,14 +22,14 @@ _NO_PRODUCT: Final = (
 )
 
 
-def add_holdings(table: Table, people: Sequence[Person]) -> None:
-    """Give the members of a table's rows what it says that they own."""
+def add_holdings(table: Table, people: Sequence[Person], skipped: Container[int]) -> None:
+    """Give the members of a table's rows what it says that they own; `skipped` are closed accounts."""
     settle_share_unit(table)
     _add_shares(table, people)
     if table.kind is Kind.ENTRIES:
         _add_entries(table, people)
     elif table.kind is Kind.SAVINGS:
-        _add_accounts(table, people)
+        _add_accounts(table, people, skipped)
     else:
         _add_products(table, people)
     for column in table.list_columns("member.balance"):
@@ -107,7 +107,7 @@ def _add_products(table: Table, people: Sequence[Person]) -> None:
         table.inquiry.note("product.taken", table.place_heading(interest_column), text)
 
 
-def _add_accounts(table: Table, people: Sequence[Person]) -> None:
+def _add_accounts(table: Table, people: Sequence[Person], skipped: Container[int]) -> None:
     """Read a table with a row for each savings account."""
     column, names = table.find("savings.balance"), table.inquiry.given.savings_products
     if column is None:
@@ -116,12 +116,11 @@ def _add_accounts(table: Table, people: Sequence[Person]) -> None:
     opened, matures = table.days(table.find("savings.opened")), table.days(table.find("savings.matures"))
     rates = table.rates(table.find("savings.rate"))
     wanted = [bool(one or other) for one, other in zip(amounts, interests, strict=True)]
-    check_closed_savings(table, [one or other or 0 for one, other in zip(amounts, interests, strict=True)])
     products = read_products(table, "savings.product", "savings.balance", names, wanted, _NO_PRODUCT)
     for at, person in enumerate(people):
         if wanted[at] and products[at] is None:
             table.doubt()
-        if not person.is_listed:
+        if not person.is_listed and at not in skipped:
             person.joined = min(filter(None, (person.joined, opened[at])), default=None)
         deposit = OldDeposit(
             products[at] or "", amounts[at] or 0, interests[at] or 0, opened[at], matures[at], rates[at]

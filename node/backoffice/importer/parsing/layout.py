@@ -48,7 +48,9 @@ class Layout:
     def list_days(self, this_year: int) -> set[date]:
         """Return the day of which the table says that it is; two if its date can be read in two ways."""
         for lines in (self.title, [self.sheet.name]):
-            dates = [one for line in lines for one in find_days(line, this_year)]
+            dates = [
+                (before, set(days.values())) for line in lines for before, days in find_days(line, this_year)
+            ]
             said = [days for before, days in dates if _AS_OF.search(before)]
             if named := said or [days for before, days in dates if not _OTHER_DAY.search(before)]:
                 return max(named, key=max)

@@ -13,7 +13,6 @@ from node.backoffice.importer.parsing.field_labels import FIELD_LABELS
 from node.backoffice.importer.parsing.findings import Choice, Finding
 from node.backoffice.importer.parsing.instalments import Period
 from node.backoffice.importer.parsing.layout import find_scale
-from node.backoffice.importer.parsing.synonyms import fold, list_brackets
 from node.backoffice.importer.parsing.time_units import (
     DAY,
     MONTH,
@@ -27,6 +26,7 @@ from node.backoffice.importer.parsing.typed_table import Table
 from node.backoffice.importer.source_data import RepaymentMethod
 from node.common.i18n.message import _
 from node.common.parsing import normalise
+from node.common.spreadsheets.headings import BRACKETS, fold
 from node.common.spreadsheets.numbers import fits_currency, split_number
 from node.common.spreadsheets.sheets import get_cell, show
 
@@ -78,7 +78,7 @@ def check_brackets(table: Table) -> None:
             or column.field not in FIELD_LABELS
         ):
             continue
-        if all(_is_understood(table, column, one) for one in list_brackets(column.heading)):
+        if all(_is_understood(table, column, one) for one in BRACKETS.findall(column.heading)):
             continue
         text = _("the words in brackets are not understood; what does this column hold?")
         plain = _("just this: {field}", field=FIELD_LABELS[column.field])
@@ -168,7 +168,7 @@ def _read_frequencies(table: Table) -> list[Period | None]:
     usual = next(filter(None, headings), None)
     if column is None:
         return [usual] * len(table.rows)
-    brackets = " ".join(list_brackets(column.heading))
+    brackets = " ".join(BRACKETS.findall(column.heading))
 
     def read(text: str, at: int) -> Period | None:
         unit = parse_unit(f"{text} {brackets}" if text.isdigit() else text)

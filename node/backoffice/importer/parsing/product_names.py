@@ -6,10 +6,10 @@ from typing import Final
 
 from node.backoffice.importer.parsing.findings import Choice, Finding
 from node.backoffice.importer.parsing.questions import Findings
-from node.backoffice.importer.parsing.synonyms import fold
 from node.backoffice.importer.parsing.typed_table import Table
 from node.common.i18n.message import _
 from node.common.spreadsheets.cell_refs import CellRef
+from node.common.spreadsheets.headings import fold
 
 _UNNAMED: Final = {"loan.product": "Loan", "savings.product": "Savings", "fund.name": "Fund"}
 """What is read without a co-op, where the files name no product either."""

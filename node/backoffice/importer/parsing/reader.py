@@ -30,6 +30,7 @@ from node.backoffice.importer.parsing.result import ParseResult, TableRead
 from node.backoffice.importer.parsing.security import Security
 from node.backoffice.importer.parsing.selection import select_tables
 from node.backoffice.importer.parsing.share_units import ask_share_unit
+from node.backoffice.importer.parsing.statuses import check_closed_savings
 from node.backoffice.importer.parsing.synonyms import Vocabulary
 from node.backoffice.importer.parsing.table_rows import SortedRows, compare_totals
 from node.backoffice.importer.parsing.trial_balance import (
@@ -156,6 +157,7 @@ def _read_members(
             best.list_columns("shares.count", "shares.value")
         )
     for table in _of_kind(tables, *_OF_MEMBERS):
+        skipped = check_closed_savings(table)
         if table not in of_rows:
             if not table.list_columns(*AMOUNTS, "member.number"):
                 inquiry.skip(
@@ -166,8 +168,8 @@ def _read_members(
                 continue
             of_rows[table] = register.match(table, may_add=not register.is_closed)
             register.number_new_members(table, of_rows[table])
-            add_details(table, of_rows[table])
-        add_holdings(table, [person or register.add_stranger() for person in of_rows[table]])
+            add_details(table, [None if at in skipped else one for at, one in enumerate(of_rows[table])])
+        add_holdings(table, [person or register.add_stranger() for person in of_rows[table]], skipped)
     return register, of_rows
 
 

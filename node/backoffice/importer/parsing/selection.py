@@ -21,11 +21,11 @@ from node.backoffice.importer.parsing.layout import Layout, find_layouts
 from node.backoffice.importer.parsing.member_list import read_names
 from node.backoffice.importer.parsing.product_names import name_in_title
 from node.backoffice.importer.parsing.questions import Findings
-from node.backoffice.importer.parsing.synonyms import fold
 from node.backoffice.importer.parsing.table_rows import SortedRows, sort_rows
 from node.backoffice.importer.parsing.typed_table import Table
 from node.common.i18n.message import _
 from node.common.spreadsheets.cell_refs import CellRef
+from node.common.spreadsheets.headings import fold
 from node.common.spreadsheets.numbers import fits_currency, is_number
 from node.common.spreadsheets.sheets import Sheet, get_cell, show
 

@@ -2,7 +2,7 @@
 
 from typing import Final
 
-from node.backoffice.importer.parsing.column_fields import Column
+from node.backoffice.importer.parsing.column_fields import Column, Kind
 from node.backoffice.importer.parsing.findings import Choice, Finding
 from node.backoffice.importer.parsing.typed_table import Table
 from node.common.i18n.message import Message, _
@@ -60,8 +60,12 @@ def read_loan_statuses(table: Table) -> list[str]:
     return statuses
 
 
-def check_closed_savings(table: Table, amounts: list[int]) -> None:
-    """List the savings accounts that are closed, and ask about those that still hold an amount."""
+def check_closed_savings(table: Table) -> set[int]:
+    """Return the rows of closed savings accounts that are skipped; ask about those that hold an amount."""
+    if table.kind is not Kind.SAVINGS or not table.find("savings.balance"):
+        return set()
+    balances, interests = (table.amounts(table.find(one)) for one in ("savings.balance", "savings.interest"))
+    amounts = [one or other or 0 for one, other in zip(balances, interests, strict=True)]
     texts, vocabulary = table.texts(table.find("member.standing")), table.inquiry.vocabulary
     words = {text for text in set(texts) if vocabulary.find_word("standing", text) == "closed"}
     closed = [at for at, flag in enumerate(read_flags(table, "savings.closed")) if flag or texts[at] in words]
@@ -74,6 +78,7 @@ def check_closed_savings(table: Table, amounts: list[int]) -> None:
         _ask_closed(table, at, "savings.closed", question, still_open)
     if empty := [at for at in closed if not amounts[at]]:
         table.inquiry.skip("closed", table.place(None, *empty), _("a closed account"))
+    return set(empty)
 
 
 def _parse_flag(table: Table, cell: Cell) -> bool | None:

@@ -2,9 +2,8 @@
 
 import re
 import tomllib
-import unicodedata
 from collections.abc import Collection, Iterator, Mapping
-from functools import cache, lru_cache
+from functools import cache
 from pathlib import Path
 from typing import Any, Final, NamedTuple
 
@@ -12,12 +11,12 @@ from node.backoffice.importer.source_data import ImportOptions
 from node.common.i18n.message import _
 from node.common.i18n.shared_messages import CORRECT_THE_LINE
 from node.common.parsing import BadInput
+from node.common.spreadsheets.headings import BRACKETS, fold
 from node.common.toml_file import read_toml_file
 
 HEADINGS_FILE: Final = "headings.toml"
 ACCOUNTS_FILE: Final = "accounts.toml"
 
-_BRACKETS: Final = re.compile(r"[(\[（【][^)\]）】]*[)\]）】]")
 _AGEING: Final = re.compile(
     r"(?:逾期)?(?:\d+ ?(?:-|–|to|至) ?\d+|(?:over|above|more than|>) ?\d+|\d+ ?\+|\d+天以上) ?(?:days?|天)?"
 )
@@ -36,17 +35,6 @@ class Meaning(NamedTuple):
     field: str
     rank: int
     name: str = ""
-
-
-@lru_cache(maxsize=4_096)
-def fold(text: str) -> str:
-    """Return the letters and digits of a text, in lower case and without accents."""
-    return re.sub(r"[^\w%]|_", "", unicodedata.normalize("NFKD", text).casefold().replace("#", "no"))
-
-
-def list_brackets(heading: str) -> list[str]:
-    """Return what stands in each pair of brackets."""
-    return [found[1:-1] for found in _BRACKETS.findall(heading)]
 
 
 @cache
@@ -121,7 +109,7 @@ class Vocabulary:
     def _spell(self, heading: str) -> Iterator[str]:
         """Yield a heading with ever less of what may be a unit, a count or a day."""
         yield fold(heading)
-        key = fold(_BRACKETS.sub("", heading))
+        key = fold(BRACKETS.sub("", heading))
         yield key
         yield (key := key.replace("%", "").removesuffix(self._currency))
         yield re.sub(r"(?:as)?(?:at|of|on)(?=\d).*|\d", "", key)

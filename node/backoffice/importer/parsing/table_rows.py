@@ -17,11 +17,12 @@ from node.backoffice.importer.parsing.column_fields import (
     Kind,
 )
 from node.backoffice.importer.parsing.findings import Choice, Finding
-from node.backoffice.importer.parsing.synonyms import fold
 from node.backoffice.importer.parsing.typed_table import Table
 from node.common.i18n.message import _
-from node.common.spreadsheets.numbers import compute_units, is_damaged, is_number, split_number
+from node.common.spreadsheets.headings import fold
+from node.common.spreadsheets.numbers import is_damaged, is_number
 from node.common.spreadsheets.sheets import UNCALCULATED, Row, format_row, get_cell, name_cell, show
+from node.common.spreadsheets.totals import is_sum
 
 _NUMBERS: Final = ("member.number", "loan.number", "account.code")
 _LABELS: Final = (
@@ -37,7 +38,6 @@ _NOT_SUMMED: Final = ("loan.instalment", "collateral.value")
 _SIGNED: Final = re.compile(r"[:：]|^(?:page \d|第.*页)", re.IGNORECASE)
 _SUBTOTAL_ROWS: Final = 1_000
 """Rows that an amount without any label is tried as the sum of."""
-_EXACT_DECIMALS: Final = 20
 
 
 @dataclass(slots=True)
@@ -176,7 +176,7 @@ class _Sorter:
             or (table.kind is Kind.ACCOUNTS and len(filled) < 2)
         ):
             return
-        if not all(_is_sum(last, others, at) for at in filled):
+        if not all(is_sum(last, others, at) for at in filled):
             return
         number = table.numbers[-1]
         text = _("its amounts are the totals of the rows above; what is this row?")
@@ -235,7 +235,7 @@ class _Sorter:
             return False
         rows, first = self._table.rows, self._count_above_total()
         is_near = 1 < len(rows) - first <= _SUBTOTAL_ROWS
-        return is_last or len(filled) > 1 or (is_near and _is_sum(row, rows[first:], filled[0]))
+        return is_last or len(filled) > 1 or (is_near and is_sum(row, rows[first:], filled[0]))
 
     def _count_above_total(self) -> int:
         """Return how many rows of data stand above the newest total."""
@@ -279,18 +279,6 @@ class _Sorter:
         cells = (one for at, one in enumerate(row) if at not in self._serials) if self._serials else row
         key = tuple([one.strip().casefold() if isinstance(one, str) else one for one in cells])
         return self._seen.setdefault(key, number)
-
-
-def _is_sum(row: Row, others: Sequence[Row], at: int) -> bool:
-    """Return whether a cell is the sum of those above it, whichever mark stands for the decimals."""
-    numbers = [split_number(show(get_cell(one, at))) for one in (row, *others)]
-    for mark in ".,":
-        total, *parts = (
-            (one and compute_units(one, one.mark or mark, _EXACT_DECIMALS)) or 0 for one in numbers
-        )
-        if total and total == sum(parts):
-            return True
-    return False
 
 
 def _compare_column(table: Table, rows: SortedRows, column: Column, parents: Sequence[int]) -> None:

@@ -11,9 +11,9 @@ from typing import Final, NamedTuple
 from node.backoffice.importer.parsing.findings import Choice, Finding
 from node.backoffice.importer.parsing.instalments import Period
 from node.backoffice.importer.parsing.questions import Findings
-from node.backoffice.importer.parsing.synonyms import list_brackets
 from node.common.i18n.message import Message, _
 from node.common.parsing import normalise
+from node.common.spreadsheets.headings import BRACKETS
 
 DAY, WEEK, FORTNIGHT = Period(0, 1), Period(0, 7), Period(0, 14)
 MONTH, QUARTER, HALF_YEAR, YEAR = Period(1), Period(3), Period(6), Period(12)
@@ -67,7 +67,7 @@ def parse_unit(text: str) -> Unit:
 
 def parse_heading(heading: str) -> Unit:
     """Read the unit that a heading names, in brackets or among its words."""
-    brackets, outside = list_brackets(heading), heading
+    brackets, outside = BRACKETS.findall(heading), heading
     for bracket in brackets:
         outside = outside.replace(bracket, " ")
     period, rest = _take_unit(outside)

@@ -13,7 +13,6 @@ from node.backoffice.importer.parsing.findings import Choice, Finding
 from node.backoffice.importer.parsing.instalments import Period
 from node.backoffice.importer.parsing.layout import Layout, find_scale
 from node.backoffice.importer.parsing.questions import Findings
-from node.backoffice.importer.parsing.synonyms import fold
 from node.backoffice.importer.parsing.time_units import (
     MONTH,
     PERIODS,
@@ -26,18 +25,19 @@ from node.backoffice.importer.parsing.time_units import (
 from node.common.i18n.dates import say_long_date
 from node.common.i18n.message import Message, _
 from node.common.parsing import normalise
+from node.common.spreadsheets.amounts import walk_marks
 from node.common.spreadsheets.cell_refs import CellRef
 from node.common.spreadsheets.dates import CERTAIN, DAY_FIRST, MONTH_FIRST, read_day
+from node.common.spreadsheets.headings import fold
 from node.common.spreadsheets.numbers import (
     Written,
     compute_units,
-    convert_float,
     fits_currency,
     is_damaged,
+    split_cell,
     split_number,
-    unwrap,
 )
-from node.common.spreadsheets.sheets import Cell, Row, get_cell, name_cell, show
+from node.common.spreadsheets.sheets import Cell, Row, get_cell, name_cell, show, unwrap
 from protocol.params import AMOUNT_MAX
 
 _MIXED_MARKS: Final = _(
@@ -152,10 +152,8 @@ class Table:
 
     def read_lone_amount(self, number: int, index: int) -> int | None:
         """Return an amount that stands outside the data, by its row and column."""
-        cell = self.aside[number][index]
-        written = {cell: split_number(cell)} if isinstance(cell, str) else {}
         decimals = self._count_decimals(Column(index, "", ""))
-        return self._convert(cell, written, "." if decimals > 2 else "", decimals)
+        return self._convert(split_cell(self.aside[number][index]), "." if decimals > 2 else "", decimals)
 
     def rates(self, column: Column | None, units: Sequence[str] = ()) -> list[int | None]:
         """Return a column of percentages as parts per million a year.
@@ -229,8 +227,7 @@ class Table:
             return self._amounts[column.index]
         index, decimals = column.index, self._count_decimals(column)
         cells = [get_cell(row, index) for row in (*self.rows, *self.aside.values())]
-        distinct = dict.fromkeys(cells)
-        written = {cell: split_number(cell) for cell in distinct if isinstance(cell, str)}
+        written = {cell: split_cell(cell) for cell in dict.fromkeys(cells)}
         if column.holds_credits(self.kind):
             written |= {
                 cell: one._replace(is_negative=not one.is_negative)
@@ -238,9 +235,7 @@ class Table:
                 if one and one.has_side
             }
         mark = self._decide_mark(column, cells, written, decimals)
-        known: dict[Cell, int | None] = {
-            cell: self._convert(cell, written, mark, decimals) for cell in distinct
-        }
+        known = {cell: self._convert(number, mark, decimals) for cell, number in written.items()}
         amounts = self._amounts[index] = [known[cell] for cell in cells]
         for at in range(len(self.rows)):
             if amounts[at] is None and cells[at] is not None:
@@ -255,20 +250,10 @@ class Table:
             scale = find_scale(" ".join(self.layout.title))
         return self.inquiry.given.decimals + (scale or 0)
 
-    def _convert(
-        self, cell: Cell, written: dict[str, Written | None], mark: str, decimals: int
-    ) -> int | None:
-        units = None
-        if isinstance(cell, int):
-            units = cell * 10**decimals
-        elif isinstance(cell, float):
-            units = convert_float(cell, decimals)
-        elif (
-            isinstance(cell, str)
-            and (number := written[cell])
-            and fits_currency(number.currency, self.inquiry.given.asset)
-        ):
-            units = compute_units(number, number.mark or ("." if number.scale else mark), decimals)
+    def _convert(self, number: Written | None, mark: str, decimals: int) -> int | None:
+        if number is None or not fits_currency(number.currency, self.inquiry.given.asset):
+            return None
+        units = compute_units(number, number.mark or ("." if number.scale else mark), decimals)
         return units if units is None or abs(units) <= AMOUNT_MAX else None
 
     def _refuse_number(self, column: Column, at: int) -> None:
@@ -295,13 +280,12 @@ class Table:
         self.doubt(column)
 
     def _decide_mark(
-        self, column: Column, cells: list[Cell], written: dict[str, Written | None], decimals: int
+        self, column: Column, cells: list[Cell], written: dict[Cell, Written | None], decimals: int
     ) -> str:
         """Return the decimal mark of a column; none where every mark is for thousands."""
-        proofs: dict[str, str] = {}
-        for cell, number in written.items():
-            if number and number.mark:
-                proofs.setdefault(number.mark, cell)
+        proofs: dict[str, Cell] = {}
+        for mark, cell in walk_marks(written.items()):
+            proofs.setdefault(mark, cell)
         if len(proofs) > 1:
             self._refuse_mixed("number.mixed", _MIXED_MARKS, column, cells, *proofs.values())
             self.doubt(column)
@@ -310,8 +294,8 @@ class Table:
             return next(iter(proofs), "")
         return self._ask_mark(column, self._locate(column, cells, sample), sample)
 
-    def _ask_mark(self, column: Column, place: CellRef, sample: str) -> str:
-        number = split_number(sample)
+    def _ask_mark(self, column: Column, place: CellRef, sample: Cell) -> str:
+        number = split_cell(sample)
         assert number is not None, "it was read before"
         decimals, money = self._count_decimals(column), self.inquiry.money
         choices = [Choice(mark, shown=money(compute_units(number, mark, decimals) or 0)) for mark in ".,"]

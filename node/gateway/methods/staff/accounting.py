@@ -31,7 +31,7 @@ from node.common.journal.model import ALL_DAYS
 from node.common.journal.postings import Posting
 from node.common.rpc_errors import RpcFailure
 from node.common.spreadsheets.sheets import Unreadable
-from node.gateway.directory_access import find_description
+from node.gateway.directory_access import find_description, load_index
 from node.gateway.dispatch import Method
 from node.gateway.method_access import Access, Log
 from node.gateway.methods.directory import Digest
@@ -244,7 +244,8 @@ class BatchProblem(Form):
 class BatchStatus(Form):
     """A payment list. `next` is the part to pay now, and is empty while there are `problems`.
 
-    `others` counts the payments under its reference that the file does not have.
+    `others` counts the payments under its reference that the file does not have, and `unchecked` the rows
+    that are left and have no name that the directory confirms.
     """
 
     paid: int
@@ -254,6 +255,7 @@ class BatchStatus(Form):
     others: int
     problems: list[BatchProblem]
     next: list[BatchRow]
+    unchecked: int
 
 
 class CheckedBatch(Form):
@@ -421,6 +423,8 @@ async def get_batch(call: Call, params: BatchParams) -> CheckedBatch:
     except (binascii.Error, ValueError):
         raise RpcFailure("rpc.bad_params", detail=_("`content` must be base64")) from None
 
+    names = (await load_index(call)).names
+
     def list_rows(height: int, index: int) -> Iterator[Posting]:
         return (leg.credited for leg in list_legs(call.store, height, index) if leg.credited)
 
@@ -428,9 +432,10 @@ async def get_batch(call: Call, params: BatchParams) -> CheckedBatch:
         with open_books(call, params.asset) as books:
             made = count_payments(books, payer, params.asset, ref, list_rows)
             try:
-                return _write_batch(call, check_batch(books, payer, params.asset, params.name, data, made))
+                batch = check_batch(books, payer, params.asset, params.name, data, made, names)
             except Unreadable as bad:
                 raise RpcFailure("list.unreadable", detail=bad.text.without_stop()) from None
+            return _write_batch(call, batch)
 
     return CheckedBatch(*await await_report(call, params, ("batch", payer, ref, sha256(data)), check))
 
@@ -448,6 +453,7 @@ def _write_batch(call: Call, batch: Batch) -> BatchStatus:
         batch.others,
         [BatchProblem(row, why.render(call.language)) for row, why in batch.problems],
         [BatchRow.of(line, payee=call.name(line.payee)) for line in part],
+        batch.unchecked,
     )
 
 
@@ -504,7 +510,7 @@ METHODS: tuple[Method[Any], ...] = (
         CheckedBatch,
         "The bad rows of a payment list by member number, and what is left to pay of it.",
         get_batch,
-        (*REPORT_ERRORS, "list.unreadable"),
+        (*REPORT_ERRORS, "list.unreadable", "directory.loading"),
         access=Access(offices=PREPARERS, names_officer=True),
         param_texts={
             **TICKET_TEXT,

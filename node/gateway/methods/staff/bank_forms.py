@@ -15,6 +15,9 @@ from node.gateway.service import Call
 from protocol.contracts.bank.records import Item, Target, TargetKind
 from protocol.vm.view import View
 
+ColumnNames: TypeAlias = Annotated[
+    list[Annotated[str, msgspec.Meta(max_length=32)]], msgspec.Meta(max_length=100)
+]
 MinorUnits: TypeAlias = Annotated[
     str, msgspec.Meta(pattern="^-?[0-9]{1,18}$", description="minor units, with a sign if below 0")
 ]

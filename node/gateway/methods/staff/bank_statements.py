@@ -18,7 +18,7 @@ from node.backoffice.bank.assigned_lines import (
 from node.backoffice.bank.batches import Draft, Line, build_batch
 from node.backoffice.bank.downloads import Expected, read_files
 from node.backoffice.bank.list_files import ListFiles
-from node.backoffice.bank.payer_notes import STATEMENT_FILES_MAX, PayerNote, draft_notes, make_note
+from node.backoffice.bank.payer_notes import PayerNote, draft_notes, make_note, name_files
 from node.backoffice.bank.progress import (
     PendingStatement,
     find_unfinished,
@@ -30,6 +30,7 @@ from node.backoffice.directory.reading import list_directory_nodes
 from node.backoffice.directory.search import SearchIndex
 from node.client.json_values import choice_json, from_hex, to_hex
 from node.client.statements.model import Options
+from node.client.statements.reading import DOWNLOAD_FILES_MAX
 from node.common.i18n.message import _
 from node.common.rpc_errors import RpcFailure
 from node.gateway.calls_to_sign import CallToSign, write_call
@@ -42,6 +43,7 @@ from node.gateway.methods.due import make_moment
 from node.gateway.methods.param_types import HeightParam, Params
 from node.gateway.methods.staff.bank_forms import (
     AccountNumber,
+    ColumnNames,
     MinorUnits,
     Offset,
     open_payers,
@@ -55,6 +57,7 @@ from node.gateway.schemas import Form
 from node.gateway.service import Call
 from protocol.contracts.assets.custody import compute_books
 from protocol.contracts.assets.records import get_asset
+from protocol.contracts.bank.reading_options import get_reading_options
 from protocol.contracts.bank.records import ACCOUNTS, RECONCILIATIONS, AccountKind, LinkedAccount
 from protocol.contracts.bank.statements import import_statement
 from protocol.contracts.controls.requests import approve, list_needs, summarise_needs
@@ -76,12 +79,10 @@ class StatementFileParams(Params):
 
 
 class _FilesParams(Params, kw_only=True):
-    files: Annotated[list[Digest], msgspec.Meta(min_length=1, max_length=STATEMENT_FILES_MAX)]
+    files: Annotated[list[Digest], msgspec.Meta(min_length=1, max_length=DOWNLOAD_FILES_MAX)]
     currency: Annotated[str, msgspec.Meta(max_length=16)] | None = None
     dates: Literal["dmy", "mdy"] | None = None
-    columns: (
-        Annotated[list[Annotated[str, msgspec.Meta(max_length=32)]], msgspec.Meta(max_length=100)] | None
-    ) = None
+    columns: ColumnNames | None = None
     closing: MinorUnits | None = None
     difference: MinorUnits | None = None
     ticket: HeightParam | None = None
@@ -193,7 +194,7 @@ class PostingProgress(Form):
 
 
 class LinkedAccountState(Form):
-    """A linked account, with the statement that is under way."""
+    """A linked account, with the statement that is under way, and its stored `dates` and `columns`."""
 
     account: int
     name: str
@@ -204,6 +205,8 @@ class LinkedAccountState(Form):
     reconciled_day: int | None
     pending: PendingImport | None
     posting: PostingProgress | None
+    dates: str
+    columns: str
 
 
 class NextPart(Form):
@@ -257,6 +260,7 @@ async def _build(
     index = await load_index(call)
     with call.view() as view:
         _get_account(view, account)
+        stored = get_reading_options(view, account)
         needs_directory = bool(list_directory_nodes(view))
         block = make_block(call, make_moment(call, view))
     if needs_directory:
@@ -264,7 +268,9 @@ async def _build(
             pass
     officer, options = (
         _find_officer(call),
-        Options(params.currency, params.dates, tuple(params.columns or ())),
+        Options(params.currency, params.dates, tuple(params.columns or ())).complete(
+            stored.dates, stored.columns
+        ),
     )
     digests = tuple(dict.fromkeys(map(from_hex, params.files)))
     files = [call.service.statements.get(officer, digest) for digest in digests]
@@ -340,7 +346,7 @@ async def preview_statement(call: Call, params: StatementPreviewParams) -> State
         notes = draft_notes(_list_notes(draft) if has_directory(call) else [])
         calls = (await store_draft(call, notes)).calls if notes.items else []
         files = (
-            *dict.fromkeys(map(from_hex, params.files)),
+            *name_files(list(dict.fromkeys(map(from_hex, params.files)))),
             *[one.compute_commitment() for one in notes.items],
         )
         request = import_statement.instruction(draft.account, replace(draft.statement, files=files))
@@ -412,7 +418,7 @@ async def list_accounts(call: Call, params: NoParams) -> list[LinkedAccountState
                 RECONCILIATIONS.get(view, RECONCILIATIONS.key(number)),
                 find_unfinished(view, linked),
             )
-            posting = None
+            posting, stored = None, get_reading_options(view, number)
             if batch is not None:
                 has_list = make_next_post(_open_lists(call), linked.batch, batch) is not None
                 posting = PostingProgress(linked.batch, batch.done, batch.listing.rows, has_list)
@@ -424,6 +430,8 @@ async def list_accounts(call: Call, params: NoParams) -> list[LinkedAccountState
                 reconciled_day=None if newest is None else newest.day,
                 pending=_write_pending(call, view, waiting[number]) if number in waiting else None,
                 posting=posting,
+                dates=stored.dates,
+                columns=stored.columns,
             )
             found.append(state)
     return found
@@ -461,10 +469,10 @@ _TEXTS: Final = {
     **TICKET_TEXT,
     "account": "number of the linked account",
     "request": "number of the request in the approvals queue",
-    "files": "digests that bank_putFile has returned",
+    "files": "digests that bank_putFile has returned, of statements or zip archives",
     "currency": "of files that do not state it; by default the account's",
-    "dates": "the order of day and month, where the file leaves it open",
-    "columns": "what each column of a table holds, as for coop bank read",
+    "dates": "the order of day and month, where the file leaves it open; by default the account's",
+    "columns": "what each column of a table holds, as for coop bank read; by default the account's",
     "closing": "the bank's balance after the last entry, for files without a balance",
     "difference": "the accepted difference: the closing balance less the books",
     "offset": "of the first line",

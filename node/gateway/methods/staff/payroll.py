@@ -28,6 +28,7 @@ from node.gateway.dispatch import Method, NoParams
 from node.gateway.method_access import Access, Log
 from node.gateway.methods.directory import Digest
 from node.gateway.methods.param_types import Params
+from node.gateway.methods.staff.bank_forms import ColumnNames
 from node.gateway.permissions.office_reads import log_reading
 from node.gateway.permissions.offices import BANKING
 from node.gateway.schemas import Form
@@ -68,9 +69,10 @@ class PayrollExportParams(PayrollMonthParams):
 
 
 class PayrollScheduleParams(PayrollMonthParams):
-    """The employer's file of a month."""
+    """The employer's file of a month, and what its columns hold if its headings do not say."""
 
     file: Digest
+    columns: ColumnNames | None = None
 
 
 class PayrollMonth(Form):
@@ -226,9 +228,9 @@ async def export_list(call: Call, params: PayrollExportParams) -> PayrollListFil
     return PayrollListFile(b64encode(await asyncio.to_thread(write)).decode(), list_unmatchable(employees))
 
 
-def _read_file(data: bytes, currency: Asset) -> list[Deduction]:
+def _read_file(data: bytes, currency: Asset, columns: list[str]) -> list[Deduction]:
     try:
-        deductions, problems = read_schedule("schedule", data, currency)
+        deductions, problems = read_schedule("schedule", data, currency, columns)
     except Unreadable as bad:
         raise RpcFailure("payroll.unreadable", detail=bad.text) from None
     lines = [_("row {row}: {why}", row=row, why=why) for row, why in problems[:PROBLEMS_SHOWN_MAX]]
@@ -247,7 +249,7 @@ async def _match_file(call: Call, params: PayrollScheduleParams, currency: Asset
     """Return what a file gives, and the total that the list has asked for."""
     officer, employer = None if call.caller.proof is None else call.caller.proof.address, params.employer
     data = call.service.statements.get(officer, from_hex(params.file, "file"))
-    deductions = await asyncio.to_thread(_read_file, data, currency)
+    deductions = await asyncio.to_thread(_read_file, data, currency, params.columns or [])
     with call.view() as view:
         asked = read_list(view, employer, params.month)
         members = {*asked, *[member for __, member in MANDATES.scan_index(view, BY_EMPLOYER, employer)]}
@@ -338,6 +340,7 @@ _TEXTS: Final = {
     "month": "year and month, as in 202703",
     "format": "csv or xlsx",
     "file": "the digest that bank_putFile has returned",
+    "columns": "what each column holds, from the left: staff, name, amount, currency or skip",
 }
 _ERRORS: Final = (*UNAVAILABLE, "bank.no_list", "payroll.incomplete", "reader.no_log")
 METHODS: tuple[Method[Any], ...] = (

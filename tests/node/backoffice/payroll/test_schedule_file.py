@@ -10,6 +10,7 @@ from node.backoffice.payroll.schedule_file import read_schedule
 from node.backoffice.payroll.staff_numbers import fold_staff_number, read_entry
 from node.client.transactions import Asset
 from node.common.spreadsheets.sheets import Unreadable
+from tests.node.common.saved_tables import FORMULA, KINDS, list_variants, save
 
 KES = Asset(1, "KES", 2)
 HEAD = "Payroll No,Employee Name,Amount\n"
@@ -17,8 +18,10 @@ ROWS = "T-0101,Amina,13700.00\nT-0102,Bo,4000.50\n"
 DEDUCTED = [("T0101", 1_370_000), ("T0102", 400_050)]
 
 
-def read(content, name="schedule.csv"):
-    deductions, problems = read_schedule(name, content.encode() if isinstance(content, str) else content, KES)
+def read(content, *columns):
+    deductions, problems = read_schedule(
+        "schedule", content.encode() if isinstance(content, str) else content, KES, *columns
+    )
     found = [(fold_staff_number(one.staff_number), one.amount) for one in deductions]
     return found, {row: str(why) for row, why in problems}
 
@@ -64,7 +67,7 @@ def test_a_schedule_as_people_save_it_gives_the_same_deductions(content):
         ("TOTAL,,17700.00", "17,700.00 is not the total of the rows above, which is 17,700.50"),
         (",,5.00", "it has no staff number, and 5.00 is not the total"),
         (",Chege,5.00", "the staff number is missing"),
-        ("T-0103,Chege,", "the amount is missing"),
+        ("T-0103,Che", "the amount is missing"),
         ("T-0103,Chege,none", "is not an amount"),
         ("T-0103,Chege,-5.00", "must be above zero"),
         ("T-0103,Chege,5.0011", "more than the 2 decimals"),
@@ -107,3 +110,65 @@ def test_a_spreadsheet_that_makes_a_number_of_a_staff_number_changes_nothing():
 @pytest.mark.parametrize("content", [b"", b"\xff", b"[]", b'{"1": 5}', b'{"x": "T"}', b'{"1": "T\\n1"}'])
 def test_an_entry_of_another_form_has_no_staff_numbers(content):
     assert read_entry(content) == {}
+
+
+CODES = "No,Staff No,Name,Code,Amount\n1,T-0101,Amina,LOAN,13000.00\n2,T-0101,Amina,SAVINGS,700.00\n"
+BO = "3,T-0102,Bo Müller,LOAN,4000.50\n"
+PARTS = (
+    "Staff No,Name,ID No,Loan,Savings,Shares\n"
+    "T-0101,Amina,77,13000.00,500.00,200.00\nT-0102,Bo,78,,4000.50,\n"
+)
+
+
+@pytest.mark.parametrize("kind", KINDS)
+@pytest.mark.parametrize(
+    "text",
+    [
+        CODES + BO,
+        CODES + ",T-0101,Amina,Total,13700.00\n" + BO + ",T-0102 Total,,,4000.50\n,,,Total,17700.50\n",
+        PARTS + "Total,,,13000.00,4500.50,200.00\n",
+        HEAD.replace("Amount", "Amount KES") + ROWS,
+        HEAD + "T-0100,On leave,\n" + ROWS,
+        HEAD + ROWS + "Jumla,,17700.50\n",
+    ],
+    ids=["codes", "subtotals", "parts", "currency", "empty amount", "unknown total"],
+)
+def test_the_schedules_that_employers_really_send(text, kind):
+    assert read(save(text, kind)) == (DEDUCTED, {})
+
+
+@pytest.mark.parametrize(
+    ("row", "why"),
+    [
+        ("3,T-0101,Amina,loan,500.00", "no column tells the two apart"),
+        ("3,T-0101,Chege,SHARES,500.00", "with another name"),
+        (",T-0101,Amina,Total,13000.00", "not the total of this employee's rows"),
+    ],
+)
+def test_rows_are_added_up_only_if_they_are_different_deductions_of_one_person(row, why):
+    found, problems = read(f"{CODES}{row}\n")
+    assert (found, list(problems)) == (DEDUCTED[:1], [4]) and why in problems[4]
+
+
+@pytest.mark.parametrize("kind", KINDS)
+def test_an_officer_names_the_columns_that_the_headings_leave_open(kind):
+    with pytest.raises(Unreadable, match="'Welfare' may be a deduction too"):
+        read(save(PARTS.replace("Shares", "Welfare"), kind))
+    columns, rows = ("staff", "name", "skip", "amount", "amount", "amount"), PARTS.partition("\n")[2]
+    for top in ("", "Schools Board\n", "Namba,Jina,ID,Mar 2027,Akiba,Hisa\n"):
+        assert read(save(top + rows, kind), columns) == (DEDUCTED, {})
+    for wrong, why in ((("staff", "staff", "amount"), "cannot have 'staff'"), (("staff",), "it needs")):
+        with pytest.raises(Unreadable, match=why):
+            read(save(PARTS, kind), wrong)
+
+
+@pytest.mark.parametrize("kind", ["xlsx", "xls"])
+def test_a_hidden_row_and_a_formula_without_a_result_are_problems(kind):
+    assert "hidden" in read(save(HEAD + ROWS, kind, hidden=(3,)))[1][3]
+    assert "formula without a result" in read(save(f"{HEAD}{ROWS}T-0103,Chege,{FORMULA}\n", kind))[1][4]
+
+
+@pytest.mark.parametrize("text", [CODES + BO, PARTS], ids=["codes", "parts"])
+def test_a_schedule_that_is_saved_in_another_way_gives_the_same_deductions(text):
+    for name, content in list_variants(text).items():
+        assert read(content) == (DEDUCTED, {}), name

@@ -6,10 +6,12 @@ import openpyxl
 import pytest
 
 from node.backoffice.surplus.patronage_file import read_points
+from node.client.lists.lines import say_other_name
 from node.common.failure import Failure
 from node.devtools.localnet.demo_genesis import demo_key
 from protocol.contracts.surplus import notes
 from tests.node.cli.member.member_shell import Village
+from tests.node.common.saved_tables import save
 
 POINTS = {1: 176_050, 14: 88_000}
 
@@ -60,8 +62,8 @@ def test_a_workbook(tmp_path: Path) -> None:
         (b"member,hours\n1,5\nTotal 2026,5", '"total 2026" is not a member number'),
         (b"member,hours\nAda,5", '"ada" is not a member number'),
         (b"member,hours\n1,12.5", "at most 0 decimals"),
-        (b"member;hours\n1;1,760", "is ambiguous"),
-        (b"member,hours\n1,1.760", "is ambiguous"),
+        (b"member;hours\n1;1,760", "a mark for thousands or"),
+        (b"member,hours\n1,1.760", "a mark for thousands or"),
         (b"member,kg,price\n1,2,3", "has no row with one heading"),
         (b"member,hours,points\n1,2,3", "has no row with one heading"),
         (b"", "has no rows"),
@@ -71,6 +73,27 @@ def test_what_is_unclear_is_refused(tmp_path: Path, data: bytes, why: str) -> No
     with pytest.raises(Failure) as raised:
         read(tmp_path, data, decimals=0)
     assert why in raised.value.why and not raised.value.why.render("zh").isascii()
+
+
+@pytest.mark.parametrize("kind", ["xlsx", "xls"])
+def test_a_hidden_row_is_refused(tmp_path: Path, kind: str) -> None:
+    with pytest.raises(Failure) as raised:
+        read(tmp_path, save("member,hours\n1,5\n2,6\n", kind, hidden=(3,)))
+    assert "row 3: it is hidden" in raised.value.why
+
+
+def test_names_are_compared_with_the_directory(tmp_path: Path) -> None:
+    def check(named):
+        return [
+            {"Ada": True, "Bo": None}.get(name, say_other_name(member, "Cy", name)) for member, name in named
+        ]
+
+    (path := tmp_path / "hours.csv").write_text("member,name,hours\n1,Ada,5\n2,Bo,6\n")
+    assert "in row 3" in read_points(path, "hours", 0, check).notes[0]
+    path.write_text("member,name,hours\n1,Ada,5\n3,Dan,6\n")
+    with pytest.raises(Failure) as raised:
+        read_points(path, "hours", 0, check)
+    assert "row 3: member 3 is Cy" in raised.value.why
 
 
 def test_a_recorder_notes_in_several_calls_and_again_changes_nothing(typed: Village, monkeypatch) -> None:

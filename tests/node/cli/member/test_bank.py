@@ -9,7 +9,7 @@ from node.backoffice.accounting.month_end import check_month
 from node.backoffice.bank import payers
 from node.backoffice.bank.assignments import TARGETS_MAX
 from node.backoffice.bank.list_files import ListFiles
-from node.backoffice.bank.payer_notes import FIELD_CHARS_MAX, STATEMENT_FILES_MAX
+from node.backoffice.bank.payer_notes import FIELD_CHARS_MAX
 from node.backoffice.bank.suggestions import SUGGESTIONS_MAX
 from node.backoffice.risk.day_balances import Books
 from node.backoffice.risk.tables import tabulate_indicators
@@ -377,8 +377,6 @@ def test_long_lists_come_in_pages_and_long_texts_are_cut(april, monkeypatch):
 
 
 def test_uploads_are_limited_and_only_for_the_officer_who_sent_them(april, monkeypatch):
-    for count, is_taken in ((STATEMENT_FILES_MAX, True), (STATEMENT_FILES_MAX + 1, False)):
-        assert (april.run(CLERK, f"bank import main {f'{FIRST} ' * count} --dry-run").code == 0) == is_taken
     clerk, data = april.sign_in(CLERK), FIRST.read_bytes()
     first = bank.upload_file(clerk, data)
     with pytest.raises(Failure, match="no longer has"):

@@ -142,12 +142,12 @@ def test_a_node_records_the_rows_of_a_schedule_whose_approver_was_interrupted(li
 def test_a_bad_schedule_is_refused_whole_with_its_rows(listed):
     file = write_schedule("T-0101,,5", "T-0101,,6", "T-0102,,")
     text = refusal(listed, CLERK, f"payroll remit 1 2027-03 {file}")
-    assert "row 3: the staff number 'T-0101' is also in row 2 row 4: the amount is missing" in text
+    assert "row 3: the staff number 'T-0101' is also in row 2, and no column tells the two apart" in text
     file = write_schedule("T-0101,,5", "TOTAL,,6")
     assert "6.00 is not the total" in refusal(listed, CLERK, f"payroll remit 1 2027-03 {file}")
     assert "coop payroll list" in refusal(listed, CLERK, f"payroll remit 1 2027-02 {file}")
     for more in (0, 1):
-        bad = write_schedule(*[f"T-{n},," for n in range(PROBLEMS_SHOWN_MAX + more)], name="bad.csv")
+        bad = write_schedule(*[f"T-{n}" for n in range(PROBLEMS_SHOWN_MAX + more)], name="bad.csv")
         text = refusal(listed, CLERK, f"payroll remit 1 2027-03 {bad}")
         assert (text.count("is missing"), text.count("further bad rows: 1")) == (PROBLEMS_SHOWN_MAX, more)
     assert "is not a month" in refusal(listed, CLERK, f"payroll remit 1 03/2027 {file}")
@@ -223,3 +223,13 @@ def test_a_name_with_an_accent_adds_no_byte_order_mark(listed, monkeypatch):
     for option, encoding in (("", "utf-8"), ("--bom", "utf-8-sig")):
         listed.ok(CLERK, f"payroll list 1 2027-03 --out list.csv {option}")
         assert Path("list.csv").read_bytes() == "name\r\nZoé\r\n".encode(encoding)
+
+
+def test_both_officers_name_the_columns_of_a_schedule_and_a_relatives_name_is_shown(listed):
+    Path("own.csv").write_text("Namba,Jina,Mkopo,Akiba\nT-0101,Member 22,13000.00,700.00\n")
+    line = "1 2027-03 own.csv --columns staff,name,amount,amount"
+    assert "--columns" in listed.run(CLERK, "--yes payroll remit 1 2027-03 own.csv").text
+    filed = listed.json(CLERK, f"--yes payroll remit {line}")
+    assert (filed["total"], filed["findings"][0]["kind"]) == ("1370000", "name")
+    listed.ok(TREASURER, f"--yes payroll approve {line}")
+    assert owes(listed) == 13_700_00

@@ -1,14 +1,14 @@
 """What holds for every format: the samples, recognition by content, damage at any byte, and the limits."""
 
-import io
-import zipfile
+import gzip
 from decimal import Decimal
 
 import pytest
 
-from node.client.statements import camt, checks, headings, reading
+from node.client.statements import camt, checks, reading
 from node.client.statements.model import format_decimal, minor_units
 from node.client.statements.references import find_references
+from node.common.spreadsheets import headings
 from tests.node.client.statements import written
 from tests.node.client.statements.samples import SAMPLES
 from tests.node.client.statements.written import WRITERS, find_problem, list_entries, read, read_one
@@ -70,13 +70,6 @@ def test_a_file_cut_at_any_byte_has_a_problem_or_all_its_entries(kind):
         assert found.problems or found.statements[0].entries == whole, data[:size]
 
 
-def make_archive():
-    file = io.BytesIO()
-    with zipfile.ZipFile(file, "w") as archive:
-        archive.writestr("bill.csv", "Date,Amount\n")
-    return file.getvalue()
-
-
 @pytest.mark.parametrize(
     ("content", "problem"),
     [
@@ -86,7 +79,7 @@ def make_archive():
             "format: : A PDF file cannot be read. Download the statement as camt.053, MT940",
         ),
         (b"\x89PNG\r\n\x1a\n\0\0\0\rIHDR" + bytes(range(256)), "format: : This file is not a statement."),
-        (make_archive(), "format: : This is an archive."),
+        (gzip.compress(b"Date,Amount"), "format: : This is an archive."),
         (b"<html><table><tr><td>Date", "format: : This is a web page"),
         (b"<Document><CstmrCdtTrfInitn/></Document>", "format: : This file is not a statement."),
         (b"Dear treasurer\nplease find it attached\n", "format: : The file holds no statement"),

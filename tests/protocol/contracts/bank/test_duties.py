@@ -5,6 +5,7 @@ import pytest
 from protocol.contracts.acts import DutyKind
 from protocol.contracts.bank.errors import BankControlError, BankError
 from protocol.contracts.bank.lists import PART_ROWS
+from protocol.contracts.bank.reading_options import ReadingOptions, get_reading_options
 from protocol.contracts.bank.records import Target, TargetKind
 from protocol.contracts.controls.errors import ControlsError
 from protocol.contracts.controls.imprest import get_sum
@@ -299,3 +300,15 @@ def test_receipts_that_are_assigned_while_a_review_waits_stay_in_the_sum(coop):
     assert by_two(coop, import_call(too_much)) == SIGNATURES
     import_rows(coop, [row(coop, 300_000_00, to_member(coop, friend))])
     assert current(coop, friend) == before + REVIEW
+
+
+def test_no_officer_alone_changes_how_the_statements_of_an_account_are_read(coop):
+    call = c("bank.set_reading_options", 1, "dmy", "day,text,credit,debit")
+    for officer in (coop.manager, *coop.treasurers):
+        assert coop.send(officer, call).code == SIGNATURES
+    assert by_two(coop, c("bank.set_reading_options", 1, "ymd", "")) == BankError.TERMS
+    assert by_two(coop, c("bank.set_reading_options", 9, "", "")) == BankError.NO_ACCOUNT
+    assert get_reading_options(View(coop.state), 1) == ReadingOptions()
+    keep_gas_case(coop, by_both(*coop.treasurers, bank.set_reading_options(1, "dmy", "day,text,amount")))
+    assert by_two(coop, call) == 0
+    assert get_reading_options(View(coop.state), 1) == ReadingOptions("dmy", "day,text,credit,debit")

@@ -121,6 +121,7 @@ WITHOUT_EXAMPLE = {
     "bank.approve_payout_batch": "as bank.assign",
     "bank.send_payout_batch": "as bank.assign",
     "bank.approve_payee": "the tests of bank try it with one officer alone",
+    "bank.set_reading_options": "as bank.approve_payee",
     "bank.reconcile_token_account": "as bank.assign",
     "bank.fail_payout": "as bank.assign",
     "bank.post_confirmed": "it is a connector's, whose powers the tests of bank try",

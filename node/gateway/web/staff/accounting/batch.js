@@ -40,6 +40,9 @@ function checkAgain() {
   reload();
 }
 
+const uncheckedNames = (count) =>
+  count ? banner('warn', t('accounting.unchecked', { count: formatNumber(count) }), t('accounting.unchecked.note')) : null;
+
 // The books are asked once more before each part, since another tab or computer may have paid it.
 // If that happens while the confirmation is open, the ledger refuses the part.
 async function pay() {
@@ -55,10 +58,10 @@ async function pay() {
       reference: readText(values.ref),
     });
   const part = { asset: me.asset, payments, ref: reference, paidBefore: batch.paid };
-  await act([['assets.pay_list', part]], { say, done: checkAgain });
+  await act([['assets.pay_list', part]], { say, more: () => uncheckedNames(batch.unchecked), done: checkAgain });
 }
 
-function verdict({ problems, others, left, leftAmount, next }, available) {
+function verdict({ problems, others, left, leftAmount, next, unchecked }, available) {
   if (problems.length)
     return banner('bad', t('accounting.badRows', { n: problems.length }), t('accounting.badRows.note'));
   if (others) return banner('bad', t('accounting.otherList'), t('accounting.otherList.note'));
@@ -66,7 +69,8 @@ function verdict({ problems, others, left, leftAmount, next }, available) {
   if (BigInt(leftAmount) > BigInt(available))
     return banner('bad', t('accounting.tooLittle', { sum: amount(leftAmount), available: amount(available) }));
   const label = t(next.length < left ? 'accounting.payPart' : 'accounting.payAll', { n: next.length });
-  return h('div.spread', h('p.passed', t('accounting.rowsGood')), signButton(label, pay));
+  const offer = h('div.spread', h('p.passed', t('accounting.rowsGood')), signButton(label, pay));
+  return [uncheckedNames(unchecked), offer];
 }
 
 function rows({ problems, next }) {
@@ -106,7 +110,7 @@ function result({ batch }, available) {
   ];
 }
 
-const example = () => `\ufeff${t('accounting.templateHeadings')}\n6,1200.50\n`;
+const example = () => `\ufeff${t('accounting.templateHeadings')}\n6,,1200.50\n`;
 
 const guide = () =>
   panel(

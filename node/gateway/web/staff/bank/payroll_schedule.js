@@ -1,7 +1,7 @@
 // The remittance schedule of a month: one officer files the employer's file, and another approves with their own.
 import { act, offer } from '../../act.js';
 import { encodeBody } from '../../calls.js';
-import { button, draft, signButton, write } from '../../controls.js';
+import { button, draft, input, signButton, write } from '../../controls.js';
 import { h, reload } from '../../dom.js';
 import { formatNumber, t } from '../../i18n.js';
 import { me } from '../../me.js';
@@ -10,7 +10,7 @@ import { ask, call } from '../../rpc.js';
 import { list } from '../list.js';
 import { badge, keyFigure, panel } from '../parts.js';
 import { mayPrepare } from './roles.js';
-import { dropZone, uploadFile, writeRequest } from './upload.js';
+import { dropZone, readColumns, uploadFile, writeRequest } from './upload.js';
 
 const PART_LIFE_SECONDS = 480;
 const PART_GAS = 100_000;
@@ -35,7 +35,7 @@ export async function loadSchedule(open, month) {
 }
 
 async function takeFile(file, open, month) {
-  const params = { employer: open.employer, month: month.month, file: await uploadFile(file) };
+  const params = { employer: open.employer, month: month.month, file: await uploadFile(file), columns: readColumns(draft.scheduleColumns) };
   const preview = await call('payroll_previewSchedule', params);
   write('schedule', { place: placeOf(open, month), name: file.name, preview });
   reload();
@@ -111,6 +111,14 @@ function previewBody(open, month) {
   ];
 }
 
+const columnsField = () =>
+  h(
+    'details.reading-options',
+    h('summary', t('bank.options')),
+    input({ name: 'scheduleColumns', label: t('bank.columns'), placeholder: 'staff,name,skip,amount,amount' }),
+    h('p.soft.small', t('bank.payroll.columns.note')),
+  );
+
 export function scheduleCards(open, month, { mayFile, mayApprove }) {
   if (month.state === 'listing') return null;
   const { state, request } = month;
@@ -120,7 +128,7 @@ export function scheduleCards(open, month, { mayFile, mayApprove }) {
     t('bank.payroll.schedule', { month: formatMonth(month.month) }),
     request && h('a', { href: `#approvals/${request}` }, t('bank.pending.request', { n: request })),
     !takesFile && h('p', t(`bank.payroll.about.${state}`, { sum: amount(month.owed), reference: open.reference })),
-    takesFile && (draft.schedule ? previewBody(open, month) : dropZone(zone, ([file]) => takeFile(file, open, month))),
+    takesFile && (draft.schedule ? previewBody(open, month) : [dropZone(zone, ([file]) => takeFile(file, open, month)), columnsField()]),
     ['entering', 'owed'].includes(state) &&
       mayPrepare() &&
       h(

@@ -1,9 +1,10 @@
 // What the gateway has read from statement files: the sums, each new entry with its match, and the signature.
 import { act } from '../../act.js';
-import { draft, form, signButton } from '../../controls.js';
+import { button, draft, form, signButton } from '../../controls.js';
 import { h, reload } from '../../dom.js';
 import { dateOfDay, formatNumber, t } from '../../i18n.js';
 import { amount, parseAmount, price } from '../../money.js';
+import { review } from '../actions/review.js';
 import { list, listQuery } from '../list.js';
 import { movedDatesBanner } from '../moved_dates.js';
 import { badge, banner, keyFigure, panel } from '../parts.js';
@@ -11,7 +12,7 @@ import { person, personText } from '../people.js';
 import { capitalised, selectField, selected } from '../reports/fields.js';
 import { forgetReport, loadReport, whenReady } from '../reports/long.js';
 import { lineButton } from './line_assignment.js';
-import { writeRequest } from './upload.js';
+import { readColumns, writeRequest } from './upload.js';
 
 const LINES = 'statement-lines';
 const UNMATCHED = ['none', 'undecided'];
@@ -54,8 +55,28 @@ const balanceField = (name, label, isNeeded) => ({
   class: 'amount',
 });
 
-/** What a file can leave open. It is unfolded when the files were refused. @param {any} outcome */
-export function readingOptions(outcome) {
+/** The stored options that apply, since they change what an officer sees in their own download. @param {any} open */
+export function storedOptions({ dates, columns }) {
+  const given = draft.statement?.options ?? {};
+  const used = [dates && !given.dates && t(`bank.dates.${dates}`), !given.columns && columns].filter(Boolean);
+  return used.length > 0 && h('p.soft', t('bank.options.stored', { options: used.join(' · ') }));
+}
+
+/** Options with which the files have been read can be stored, and stored ones removed. */
+function storeButtons(outcome, { account, dates, columns }) {
+  const given = draft.statement.options ?? {};
+  const store = (options) => () => review([['bank.set_reading_options', { account, ...options }]]);
+  const next = { dates: given.dates ?? dates, columns: given.columns?.join(',') ?? columns };
+  const isNew = outcome && !outcome.problem && (next.dates !== dates || next.columns !== columns);
+  return h(
+    'div.buttons',
+    isNew ? button(t('bank.options.store'), store(next), 'second') : null,
+    dates || columns ? button(t('bank.options.clear'), store({ dates: '', columns: '' }), 'link') : null,
+  );
+}
+
+/** What a file can leave open. It is unfolded when the files were refused. @param {any} outcome @param {any} open */
+export function readingOptions(outcome, open) {
   const orders = ['', 'dmy', 'mdy'].map((order) => [order, t(`bank.dates.${order || 'file'}`)]);
   const fields = [
     selectField('dates', t('bank.dates'), orders),
@@ -63,15 +84,15 @@ export function readingOptions(outcome) {
     balanceField('closing', t('bank.closingField'), false),
   ];
   const submit = ({ columns, closing }) => {
-    const named = columns ? columns.normalize('NFKC').split(',').map((name) => name.trim()) : undefined;
-    const options = { dates: selected('dates', orders) || undefined, columns: named, closing };
+    const options = { dates: selected('dates', orders) || undefined, columns: readColumns(columns), closing };
     readAgain({ options, assignments: [], line: null });
   };
   return h(
     'details.reading-options',
-    { open: outcome?.problem?.slug === 'statement.refused' },
+    { open: outcome?.problem?.slug === 'statement.refused' || Boolean(draft.statement.options) },
     h('summary', t('bank.options')),
     form(fields, t('bank.readAgain'), submit, 'second'),
+    storeButtons(outcome, open),
   );
 }
 

@@ -8,7 +8,7 @@ import { date, dateOfDay, formatNumber, t } from '../../i18n.js';
 import { me } from '../../me.js';
 import { amount } from '../../money.js';
 import { facts } from '../../parts.js';
-import { ask } from '../../rpc.js';
+import { Refused, ask } from '../../rpc.js';
 import { badge, banner, panel, split } from '../parts.js';
 import { person } from '../people.js';
 import { changeLink } from '../products/catalogue.js';
@@ -16,7 +16,7 @@ import { forgetReport } from '../reports/long.js';
 import { mayOpen } from '../screens.js';
 import { user } from '../user.js';
 import { lineCard } from './line_assignment.js';
-import { forgetFiles, loadPreview, previewCards, readingOptions } from './preview.js';
+import { forgetFiles, loadPreview, previewCards, readingOptions, storedOptions } from './preview.js';
 import { mayPrepare } from './roles.js';
 import { loadChoices } from './target_form.js';
 import { dropZone, uploadFile, writeRequest } from './upload.js';
@@ -113,6 +113,8 @@ function pendingCard({ open: { pending }, takesFiles }) {
 }
 
 async function takeFiles(files, { pending }) {
+  if (files.reduce((sum, { size }) => sum + size, 0) > Limit.STATEMENT_FILE_BYTES && files.length > 1)
+    throw new Refused('bank.filesSize');
   const digests = [];
   for (const file of files) digests.push(await uploadFile(file));
   forgetReport();
@@ -134,7 +136,8 @@ function filesCard({ open, outcome }) {
   }
   const other = button(t('bank.otherFiles'), () => (forgetFiles(), reload()), 'link');
   const names = h('p', draft.statement.names.join(t('staff.comma')));
-  return panel(title, other, names, outcome?.problem && refusal(outcome.problem), readingOptions(outcome));
+  const problem = outcome?.problem && refusal(outcome.problem);
+  return panel(title, other, names, storedOptions(open), problem, readingOptions(outcome, open));
 }
 
 export function view(data) {

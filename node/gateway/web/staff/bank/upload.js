@@ -61,6 +61,10 @@ export async function uploadFile(file) {
   return digest;
 }
 
+/** The names of columns as somebody has typed them, if any. @param {string} [typed] */
+export const readColumns = (typed) =>
+  typed?.trim() ? typed.normalize('NFKC').split(',').map((name) => name.trim()) : undefined;
+
 /**
  * The calls that the gateway has prepared, as `act` takes them. It files those that need a second officer.
  * @param {{calls?: any[], request?: any[]}} answer

@@ -3,6 +3,7 @@
 import pytest
 
 from tests.node.backoffice.importer.parsing.folders import found, is_open
+from tests.node.common.saved_tables import KINDS, save
 
 LOANS = """
 Loan No,Member No,Name,Loan Amount,Date Granted,Term,Interest Rate,Balance,Chg Off
@@ -127,3 +128,15 @@ def test_shares_that_agree_with_the_trial_balance_as_money_are_asked_about(folde
 def test_round_numbers_of_shares_are_asked_about_only_without_a_trial_balance(folder):
     assert "shares.unit C1" in is_open(folder.read(m=SHARES))
     assert is_open(folder.read(b="Account,Debit,Credit\nCash,150000,\nShare capital,,150000\n")) == []
+
+
+@pytest.mark.parametrize("kind", KINDS)
+@pytest.mark.parametrize("heading", ["Open Date", "Open Dt", "Date Opened"])
+@pytest.mark.parametrize("order", [1, -1])
+def test_a_closed_account_that_is_skipped_does_not_change_the_day_of_joining(folder, kind, heading, order):
+    rows = ["M1,Ada Karimbu,Savings,2011-05-20,0.00,2015-01-31", "M1,Ada Karimbu,Savings,2019-03-14,50.00,"]
+    text = "\n".join([f"Member No,Name,Product,{heading},Balance,Close Date", *rows[::order]])
+    (folder.path / f"accounts.{kind}").write_bytes(save(text, kind))
+    reading = folder.read("members")
+    assert (is_open(reading), found(reading.skipped)[0].split()[0]) == ([], "closed")
+    assert [str(one.joined) for one in reading.members] == ["2019-03-14"]

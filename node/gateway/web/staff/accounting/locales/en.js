@@ -83,11 +83,14 @@ export const TEXTS = {
   'accounting.batch.what':
     'A payment list pays many members at once from your own current account, for example wages or the proceeds of a harvest.',
   'accounting.batch.file':
-    'The file is a CSV file or an Excel workbook with the columns “member no” and “amount”. Every row is checked before anything is paid.',
+    'The file is a CSV file or an Excel workbook with the columns “member no”, “name” and “amount”. Every row is checked before anything is paid.',
   'accounting.batch.once':
     'Each reference pays its list once. If you are interrupted, check the same file with the same reference again, and only the rest is paid.',
   'accounting.template': 'Download an example',
-  'accounting.templateHeadings': 'member no,amount',
+  'accounting.templateHeadings': 'member no,name,amount',
+  'accounting.unchecked': 'Rows that are paid by member number alone: {count}',
+  'accounting.unchecked.note':
+    'They have no full name that could be compared with the member directory. A wrong number pays somebody else, and payments are final.',
   'accounting.toPay': 'To pay',
   'accounting.alreadyPaid': 'Already paid',
   'accounting.available': 'Available balance',

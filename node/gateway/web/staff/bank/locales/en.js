@@ -10,6 +10,7 @@ export const TEXTS = {
   'bank.noAccounts': 'The board has not linked a bank or mobile-money account in this currency.',
   'no.bank.fileSize':
     'The file {name} was not read.\nIt is empty or larger than 64 MB.\nDownload it again, for a shorter period if it is large.',
+  'no.bank.filesSize': 'The files were not read.\nThey have more than 64 MB in all.\nImport a shorter period.',
   'no.bank.oneFile': 'The files were not read.\nOnly one file is taken here.\nChoose a single file.',
   // Statements
   'bank.tab.statements': 'Statements',
@@ -37,7 +38,7 @@ export const TEXTS = {
   'bank.done.import': 'The statement of {name} up to {day} is approved.',
   'bank.done.part': 'The next part of the statement has been posted.',
   'bank.drop': 'Drop the statement files here',
-  'bank.drop.note': 'camt, MT940, OFX, CSV or Excel, or the statement of M-Pesa, WeChat Pay or Alipay',
+  'bank.drop.note': 'camt, MT940, OFX, CSV or Excel, or the statement of M-Pesa, WeChat Pay or Alipay; also in a zip archive',
   'bank.effect.approve':
     'Approve the statement of {name} up to {day}: {credits} in, {debits} out, and a closing balance of {closing}.',
   'bank.effect.import':
@@ -63,6 +64,9 @@ export const TEXTS = {
   'bank.nothingNew.note': 'All entries of these files have been posted and reconciled.',
   'bank.nothingWaits': 'No statement of this account is waiting.',
   'bank.notMatched': 'Not matched',
+  'bank.options.clear': 'Remove the stored options',
+  'bank.options.store': 'Store these options with the account',
+  'bank.options.stored': 'Tables are read with the account’s options: {options}',
   'bank.options': 'Options for reading the files',
   'bank.otherFiles': 'Choose other files',
   'bank.ownCopy': 'Check it against your own download',
@@ -252,6 +256,7 @@ export const TEXTS = {
   'bank.payroll.done.close': 'Closed the schedule of {name} for {month}, with {sum} unpaid.',
   'bank.payroll.done.list': 'Made the deduction list of {name} for {month}.',
   'bank.payroll.done.part': 'Recorded the next rows of the schedule.',
+  'bank.payroll.columns.note': 'Fill this in before you choose the file. All columns named amount are added up.',
   'bank.payroll.drop': 'Drop the employer’s schedule here',
   'bank.payroll.drop.note': 'A CSV file or a workbook, with a staff number and an amount in each row.',
   'bank.payroll.drop.own': 'Use the copy that you have received from the employer, and not your colleague’s file.',

@@ -1,0 +1,183 @@
+"""A list with a person and an amount in each row, such as a payment list or an employer's schedule."""
+
+from collections.abc import Iterable, Iterator, Sequence
+from typing import Final, NamedTuple
+
+from node.common.i18n.message import Message, _
+from node.common.spreadsheets import numbers, text_files, workbook_files
+from node.common.spreadsheets.amounts import Amounts
+from node.common.spreadsheets.cell_refs import printable, quote
+from node.common.spreadsheets.headings import (
+    HEAD_ROWS_MAX,
+    Ranks,
+    find_column,
+    fold_label,
+    split_heading,
+)
+from node.common.spreadsheets.sheets import Cell, Row, Sheet, Unreadable, get_cell, read_cell
+from protocol.params import AMOUNT_MAX
+
+NAME_CHARS_MAX: Final = 100
+"""Of a longer name, the beginning counts."""
+HIDDEN_ROW: Final = _("it is hidden or filtered out; show it, or delete it")
+
+_CURRENCY: Final[Ranks] = (("currency", "币种", "货币"),)
+_NAMES: Final = (
+    "employeename", "staffname", "membername", "payeename", "fullname", "fullnames", "name", "names",
+    "员工姓名", "职工姓名", "社员姓名", "收款人姓名", "姓名",
+)  # fmt: skip
+_NAME_PARTS: Final = ("firstname", "givenname", "middlename", "othernames", "lastname", "surname")
+
+
+class Layout(NamedTuple):
+    """Where the rows of a list are: the place of the first among those of its sheet, and the columns.
+
+    Args:
+        person: the column that says whose row it is.
+        amounts: the columns that add up to a row's amount.
+        names: those that hold the person's name, or its parts.
+        width: how many cells a row may have, if that is more than the headings.
+    """
+
+    first: int
+    person: int
+    amounts: tuple[int, ...]
+    names: tuple[int, ...] = ()
+    currency: int | None = None
+    width: int = 0
+
+
+def load_sheets(name: str, data: bytes, ranks: Ranks) -> list[Sheet]:
+    """Return the visible sheets of a workbook, or the one of a text file with some of these headings."""
+    if workbook_files.is_workbook(data):
+        return [sheet for sheet in workbook_files.open_workbook(name, data) if not sheet.is_hidden]
+    known = {*_NAMES, *(heading for rank in ranks for heading in rank)}
+
+    def is_heading(text: str) -> bool:
+        return not known.isdisjoint(split_heading(text)[:2])
+
+    # Numbers and addresses are the same in all likely encodings, and a misread name matches nobody.
+    encoding = text_files.choose_encoding(data, list(text_files.list_encodings(data)), is_heading)
+    return [text_files.read_text(name, data, encoding, is_heading, None)]
+
+
+def find_layout(sheet: Sheet, person: Ranks, amount: Ranks) -> Layout | None:
+    """Return the layout of the first row that has headings of a person and of an amount."""
+    for at, row in enumerate(sheet.rows[:HEAD_ROWS_MAX]):
+        headings = list(map(split_heading, row))
+        if (who := find_column([one.name for one in headings], person)) is None:
+            continue
+        for names in ([one.name for one in headings], [one.bare for one in headings]):
+            if (column := find_column(names, amount)) is not None:
+                return make_layout(sheet, at, who, (column,))
+    return None
+
+
+def make_layout(sheet: Sheet, head: int, person: int, amounts: tuple[int, ...]) -> Layout:
+    """Return a layout with the columns of names and currency that a row of headings has."""
+    names = list(map(fold_label, sheet.rows[head]))
+    parts = tuple(names.index(word) for word in _NAME_PARTS if word in names)
+    whole = [names.index(word) for word in _NAMES if word in names and names.index(word) != person]
+    return Layout(head + 1, person, amounts, (*whole[:1], *parts), find_column(names, _CURRENCY))
+
+
+def choose_sheet(found: Iterable[tuple[Sheet, Layout | None]], lacking: Message) -> tuple[Sheet, Layout]:
+    """Return the only sheet that has a layout.
+
+    Raises:
+        Unreadable: several have one, or none, for which `lacking` is the reason.
+    """
+    lists = [(sheet, layout) for sheet, layout in found if layout is not None]
+    if len(lists) > 1:
+        raise Unreadable("file.kind", _("several sheets have a list; save each in a file of its own"))
+    if not lists:
+        raise Unreadable("file.columns", lacking)
+    return lists[0]
+
+
+class ListRows:
+    """The rows of a list in one currency."""
+
+    def __init__(self, sheet: Sheet, layout: Layout, symbol: str, decimals: int) -> None:
+        self.sheet, self.layout, self._symbol, self._decimals = sheet, layout, symbol, decimals
+        self.head = sheet.rows[layout.first - 1] if layout.first else []
+        self._width = max(len(self.head), layout.width)
+        cells = (get_cell(row, column) for row in sheet.rows[layout.first :] for column in layout.amounts)
+        self._amounts = Amounts(cells, is_comma_grouping=sheet.separator != ";" and decimals < 3)
+
+    def check_headings(self, *, is_code_checked: bool = True) -> None:
+        """Refuse amounts that are headed with another currency or with thousands.
+
+        Args:
+            is_code_checked: whether three capitals beside a heading are taken for a currency.
+        """
+        for cell in self.list_amounts(self.head):
+            heading = split_heading(cell)
+            if not all(map(self._is_own, (*heading.units, heading.code if is_code_checked else ""))):
+                text = _(
+                    "its amounts are headed {heading}, but they must be in {currency}",
+                    heading=quote(read_cell(cell)),
+                    currency=self._symbol,
+                )
+                raise Unreadable("file.kind", text)
+
+    def walk(self) -> Iterator[tuple[int, int, Row]]:
+        """Yield the place, number and cells of each row below the headings that does not repeat them."""
+        for at in range(self.layout.first, len(self.sheet.rows)):
+            if self.sheet.rows[at] != self.head:
+                yield at, self.sheet.numbers[at], self.sheet.rows[at]
+
+    def read_person(self, row: Row) -> str:
+        """Return what says whose row it is."""
+        return read_cell(get_cell(row, self.layout.person))
+
+    def read_name(self, row: Row) -> str:
+        """Return the name in a row, or an empty text."""
+        return read_name(row, self.layout.names)
+
+    def list_amounts(self, row: Row) -> list[Cell]:
+        """List the filled cells of a row that hold its amount."""
+        return [cell for column in self.layout.amounts if (cell := get_cell(row, column)) is not None]
+
+    def read_amount(self, row: Row, least: int) -> int | Message:
+        """Return the amount of a row in minor units, or why it has none of at least so much."""
+        total = 0
+        for cell in self.list_amounts(row):
+            if isinstance(number := self._amounts.read(cell), Message):
+                return number
+            units, text = numbers.compute_units(number, number.mark, self._decimals), quote(read_cell(cell))
+            if not numbers.fits_currency(number.currency, self._symbol):
+                return _("{text} is not in {currency}", text=text, currency=self._symbol)
+            if units is None:
+                why = _("{text} has more than the {decimals} decimals of the currency")
+                return why(text=text, decimals=self._decimals)
+            if not least <= units <= AMOUNT_MAX - total:
+                return _("{text} cannot be paid: an amount must be above zero, and fit the books", text=text)
+            total += units
+        return total if total >= least else _("the amount is missing")
+
+    def check_row(self, number: int, row: Row) -> Message | None:
+        """Return what is wrong with a row, apart from its person and its amount."""
+        if number in self.sheet.hidden:
+            return HIDDEN_ROW
+        if self.sheet.separator and len(row) > self._width:
+            return _("it has more cells than the headings; put an amount with a comma in quotation marks")
+        currency = "" if self.layout.currency is None else read_cell(get_cell(row, self.layout.currency))
+        if not self._is_own(currency):
+            return _("{text} is not in {currency}", text=quote(currency), currency=self._symbol)
+        return None
+
+    def _is_own(self, unit: str) -> bool:
+        """Return whether a unit is empty or stands for the currency itself, and not for thousands of it."""
+        unit = unit.upper()
+        if unit in ("", self._symbol):
+            return True
+        written = numbers.split_number(f"1 {unit}")
+        return bool(written and written.currency == unit and numbers.fits_currency(unit, self._symbol))
+
+
+def read_name(row: Row, columns: Sequence[int]) -> str:
+    """Return the name that some columns of a row hold. A number or a dash is none."""
+    cells = (get_cell(row, column) for column in columns)
+    words = " ".join(read_cell(cell) for cell in cells if not numbers.is_number(cell)).split()
+    return printable(" ".join(words if len(columns) < 2 else dict.fromkeys(words))[:NAME_CHARS_MAX])

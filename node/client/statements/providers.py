@@ -66,8 +66,11 @@ def complete_contents(sheet: Sheet, layout: Layout, contents: Contents, amounts:
 
 def _find_mpesa_account(sheet: Sheet, layout: Layout) -> str:
     """Return what the title row `Account:` says, in lower case."""
-    titles = (" ".join(map(read_cell, row)).strip().lower() for row in sheet.rows[: layout.first - 1])
-    return next((title for title in titles if re.match("account ?(:|(?!holder|name|no|number))", title)), "")
+    for row in sheet.rows[: layout.first - 1]:
+        title = "\t".join(map(read_cell, row)).strip().lower()
+        if re.match("account ?[:\t]", title):
+            return title
+    return ""
 
 
 def name_mpesa_account(sheet: Sheet, layout: Layout, short_code: str) -> str:
@@ -112,13 +115,20 @@ def complete_entry(entry: Entry, sheet: Sheet, layout: Layout, at: int) -> Entry
     party = _NUMBER_AND_NAME.fullmatch(entry.party or "") or _NAME_AND_ACCOUNT.fullmatch(
         entry.party_account or ""
     )
-    details = read_cell(get_cell(row, layout.texts[0])) if layout.texts else ""
-    is_own_charge = layout.format == "mpesa" and entry.amount < 0 and _OWN_CHARGE.fullmatch(details)
+    is_own_charge = (
+        layout.format == "mpesa"
+        and entry.amount < 0
+        and any(
+            fold_label(layout.head[column]) == "details"
+            and _OWN_CHARGE.fullmatch(read_cell(get_cell(row, column)))
+            for column in layout.texts
+        )
+    )
     return replace(
         entry,
         reversal=layout.format == "mpesa" and _REVERSAL.search(reason) is not None,
         party=party["name"] or None if party else entry.party,
         party_account=party["account"] or None if party else entry.party_account,
         linked_ref=linked or None,
-        charge=bool(is_own_charge or _CHARGE.search(reason)),
+        charge=is_own_charge or _CHARGE.search(reason) is not None,
     )

@@ -128,8 +128,9 @@ class ListRows:
                 yield at, self.sheet.numbers[at], self.sheet.rows[at]
 
     def read_person(self, row: Row) -> str:
-        """Return what says whose row it is."""
-        return read_cell(get_cell(row, self.layout.person))
+        """Return what says whose row it is. Programs that take a column for numbers write 12 as 12.0."""
+        text = read_cell(get_cell(row, self.layout.person))
+        return text[:-2] if text.endswith(".0") and text[:-2].isdigit() else text
 
     def read_name(self, row: Row) -> str:
         """Return the name in a row, or an empty text."""

@@ -138,10 +138,11 @@ async def check_payees(call: Call, params: NamedPayeesParams) -> list[PayeeCheck
     names, checks, wrong = (await load_index(call)).names, list[PayeeCheck](), 0
     with call.view() as view:
         members = [find_member(view, one.member) for one in params.payees]
+        present = {one.account for one in members if one and find_by_account(view, one.account) is not None}
     if names:
         lookups.check(own, call.now())
     for payee, member in zip(params.payees, members, strict=True):
-        known = names.get(member.account, "") if member else ""
+        known = names.get(member.account, "") if member and member.account in present else ""
         agrees = compare_names(known, payee.name)
         if agrees is False:
             lookups.count(own, f"{payee.member} {payee.name}", call.now())

@@ -119,7 +119,7 @@ def test_a_workbook_has_one_sheet_of_payments_whose_formulas_have_results(read, 
 
 
 def test_a_payee_can_be_a_member_number_but_not_a_number_of_another_kind(read):
-    assert read("Name,Member No.,Amount\nB,2,1\nC,3,2") == ([(BO, 100), (CY, 200)], {})
+    assert read("Name,Member No.,Amount\nB,2,1\nC,3.0,2") == ([(BO, 100), (CY, 200)], {})
     lines, problems = read("payee,amount\n2,1\n4,1\n0003,1\nM-0003,1")
     assert (lines, list(problems), problems[3]) == ([(BO, 100)], [3, 4, 5], "there is no member 4")
     assert read("account,amount\n2,1")[0] == []

@@ -14,7 +14,10 @@ every_kind = pytest.mark.parametrize("kind", KINDS)
 BOTH = ["2046-03-16 100.00", "2046-03-17 -5.00"]
 SIDES = "Date,Details,Amount,{},Balance\n2046-03-16,Ann,100.00,{},100.00\n2046-03-17,Fee,5.00,{},95.00\n"
 TABLE = "Date,Details,Credit,Debit,Balance\n2046-03-16,Ann,100.00,,100.00\n2046-03-17,Fee,,5.00,95.00\n"
-TITLES = "Short Code:,600000\nAccount:,Utility Account\nTime Period:,From,{} 00:00:00,To,{} 23:59:59\n"
+TITLES = (
+    "Account Holder:,Working Women\nShort Code:,600000\nAccount:,Utility Account\n"
+    "Time Period:,From,{} 00:00:00,To,{} 23:59:59\n"
+)
 HEAD = "Receipt No.,Completion Time,Details,Transaction Status,Paid In,Withdrawn,Balance,Reason Type\n"
 PORTAL = (
     TITLES.format("16-03-2046", "17-03-2046")
@@ -89,11 +92,17 @@ def test_a_charge_of_mpesa_is_known_by_its_details_but_not_by_what_somebody_has_
     assert [(entry.amount, entry.charge) for entry in entries] == [(1000, False), (-10, True), (-90, False)]
 
 
+def test_the_details_of_mpesa_may_stand_in_any_column():
+    row = "my charge,XCG1,16-03-2046 09:00:00,{},Completed,,-10.00,990.00,Pay Utility\n"
+    for details, is_charge in (("Pay Bill Charge", True), ("Payment to 2547", False)):
+        assert read_one(f"A/C No.,{HEAD}{row.format(details)}").entries[0].charge is is_charge
+
+
 @every_kind
 def test_the_period_of_mpesa_in_four_cells_shows_swapped_dates(kind):
     row = "XCG1,03-01-2046 09:00:00,Pay Bill from ADA,Completed,1000.00,,1000.00,Pay Utility\n"
     table = TITLES.format("01-03-2046", "02-03-2046") + HEAD + row
-    assert find_problem(save(table, kind)).startswith("dates: row 5: 2046-01-03 is outside the period")
+    assert find_problem(save(table, kind)).startswith("dates: row 6: 2046-01-03 is outside the period")
 
 
 @every_kind

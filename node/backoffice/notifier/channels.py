@@ -20,6 +20,7 @@ from email.message import EmailMessage
 from email.policy import SMTP
 from email.utils import formatdate, parsedate_to_datetime
 from enum import Enum, auto
+from http import HTTPStatus
 from typing import Final
 from urllib.parse import SplitResult, urljoin, urlsplit
 
@@ -27,6 +28,7 @@ from node.backoffice.notifier.settings import MailServer, NotifySettings, Webhoo
 from node.backoffice.notifier.sms import SmsGateway
 from node.backoffice.notifier.templates import Notification
 from node.common.i18n.message import _
+from node.common.outages import FOREVER
 
 ANSWER_SECONDS: Final = 30
 """How long a server may be silent."""
@@ -40,35 +42,22 @@ _IMPLICIT_TLS_PORT: Final = 465
 _UNFOLDED: Final = SMTP.clone(max_line_length=998)
 """Folding would encode a long link in a header, which mail programs then no longer recognise."""
 _ENHANCED_STATUS: Final = re.compile(rb"[245]\.[0-9]{1,3}\.[0-9]{1,3}(?![.0-9])")
-_NO_MAILBOX: Final = re.compile(r"SMTP (55[013]|5.. 5\.(1\.([0-46]|10)|2\.1))")
-"""Replies to RCPT that concern the address itself, and neither a full mailbox nor the sender's rights."""
+_NO_MAILBOX: Final = re.compile(r"SMTP 5.. 5\.(1\.([1-46]|10)|2\.1)")
+"""Replies that concern the recipient's address. Some servers give 5.1.0 for the sender's."""
+_NO_MAILBOX_WORDS: Final = re.compile(
+    rb"(no such|unknown) (user|mailbox|recipient)|(user|mailbox|recipient) (unknown|not found|does not exist)"
+)
+"""The same from a server without enhanced status codes, whose bare 550 may as well refuse the co-op."""
+_FULL_MAILBOX: Final = re.compile(r"SMTP ... (4\.2\.[0-9]+|5\.2\.2)")
+_BAD_CONTENT: Final = re.compile(r"SMTP 5.. 5\.(6\.[0-9]+|2\.3|3\.4)")
 
 
 class Outcome(Enum):
-    """What a failure says about the next attempt."""
+    """The three outcomes of a failure, which `node.common.outages` explains."""
 
-    TEMPORARY = auto()
-    """This notification may be accepted later."""
-    SERVER_DOWN = auto()
-    """The server takes nothing at present: the connection, TLS or the login failed, or it wants a pause."""
-    SERVER_GONE = auto()
-    """The server wants nothing more."""
-    REJECTED = auto()
-    """This notification will never be accepted."""
-    BAD_ADDRESS = auto()
-    """Nothing will ever reach this address."""
+    REFUSED = auto()
+    UNAVAILABLE = auto()
     UNKNOWN = auto()
-    """The server may have the notification."""
-
-
-_WEBHOOK_OUTCOMES: Final = {410: Outcome.SERVER_GONE, 422: Outcome.BAD_ADDRESS}
-_SMS_OUTCOMES: Final = {
-    400: Outcome.REJECTED,
-    402: Outcome.SERVER_DOWN,
-    422: Outcome.REJECTED,
-    504: Outcome.UNKNOWN,
-}
-"""Gateways do not agree on a status for an unknown number, so none suspends one."""
 
 
 class Undelivered(Exception):
@@ -76,11 +65,22 @@ class Undelivered(Exception):
 
     Args:
         wait_seconds: the pause that the server has asked for.
+        may_pass: although it is refused, it may be accepted later.
+        is_bad_address: it is refused because the address does not exist.
     """
 
-    def __init__(self, why: str, outcome: Outcome = Outcome.SERVER_DOWN, wait_seconds: int = 0) -> None:
+    def __init__(
+        self,
+        why: str,
+        outcome: Outcome = Outcome.UNAVAILABLE,
+        wait_seconds: int = 0,
+        *,
+        may_pass: bool = False,
+        is_bad_address: bool = False,
+    ) -> None:
         super().__init__(why)
         self.outcome, self.wait_seconds = outcome, wait_seconds
+        self.may_pass, self.is_bad_address = may_pass or outcome is Outcome.UNAVAILABLE, is_bad_address
 
 
 def deliver(settings: NotifySettings, letter: Notification, before_handing_over: Callable[[], None]) -> None:
@@ -89,7 +89,7 @@ def deliver(settings: NotifySettings, letter: Notification, before_handing_over:
     Raises:
         Undelivered: the server is not there, or did not confirm it.
     """
-    outcome = Outcome.SERVER_DOWN
+    outcome = Outcome.UNAVAILABLE
 
     def hand_over() -> None:
         nonlocal outcome
@@ -165,13 +165,17 @@ def _check_reply(command: str, code: int, text: bytes) -> None:
     if code // 100 == (3 if command == "DATA" else 2):
         return
     why = _name_reply(code, text)
-    if command == "MAIL" or code in (421, 530):
-        raise Undelivered(why, Outcome.SERVER_DOWN)
-    if command == "RCPT" and _NO_MAILBOX.fullmatch(why):
-        raise Undelivered(why, Outcome.BAD_ADDRESS)
-    if command == "." and code // 100 != 4:
-        raise Undelivered(why, Outcome.REJECTED if code // 100 == 5 else Outcome.UNKNOWN)
-    raise Undelivered(why, Outcome.TEMPORARY)
+    if command == "." and code // 100 not in (4, 5):
+        raise Undelivered(why, Outcome.UNKNOWN)
+    words = text.lower()
+    if command == "MAIL" or code in (421, 530) or b"sender" in words:
+        raise Undelivered(why)
+    is_bare = command == "RCPT" and why in ("SMTP 550", "SMTP 551", "SMTP 553")
+    if _NO_MAILBOX.fullmatch(why) or (is_bare and _NO_MAILBOX_WORDS.search(words)):
+        raise Undelivered(why, Outcome.REFUSED, is_bad_address=True)
+    if _FULL_MAILBOX.fullmatch(why):
+        raise Undelivered(why, Outcome.REFUSED, may_pass=True)
+    raise Undelivered(why, Outcome.REFUSED if _BAD_CONTENT.fullmatch(why) else Outcome.UNAVAILABLE)
 
 
 def _post(hook: Webhook, letter: Notification, before_handing_over: Callable[[], None]) -> None:
@@ -188,20 +192,25 @@ def _post(hook: Webhook, letter: Notification, before_handing_over: Callable[[],
         **({"Authorization": hook.authorization} if hook.authorization else {}),
     }
     with _request(hook.url, hook.tls, body, headers, before_handing_over) as response:
-        _check_response(hook.url, response, _WEBHOOK_OUTCOMES)
+        if response.status == HTTPStatus.GONE:
+            raise Undelivered("HTTP 410", wait_seconds=FOREVER)
+        if response.status == HTTPStatus.UNPROCESSABLE_ENTITY:
+            raise Undelivered("HTTP 422", Outcome.REFUSED, is_bad_address=True)
+        _check_response(hook.url, response)
 
 
 def _send_sms(gateway: SmsGateway, letter: Notification, before_handing_over: Callable[[], None]) -> None:
     number = gateway.format_number(letter.to.address)
     if number is None:
-        raise Undelivered(_("no valid phone number"), Outcome.BAD_ADDRESS)
+        raise Undelivered(_("no valid phone number"), Outcome.REFUSED, is_bad_address=True)
     url, body, headers = gateway.write_request(letter.id, number, letter.text)
     with _request(url, gateway.tls, body, headers, before_handing_over) as response:
-        _check_response(gateway.url, response, _SMS_OUTCOMES)
+        if response.status == HTTPStatus.GATEWAY_TIMEOUT:
+            raise Undelivered("HTTP 504", Outcome.UNKNOWN)
+        _check_response(gateway.url, response)  # No status tells a bad number from an empty account.
         answer = response.read(ANSWER_BYTES_MAX) if gateway.accepted else b""
     if not gateway.is_accepted(answer):
-        # No retry by itself: if `accepted` is mistyped, every attempt reaches the phone and is billed.
-        raise Undelivered(_("the answer lacks the text of `accepted`"), Outcome.REJECTED)
+        raise Undelivered(_("the answer lacks the text of `accepted`"))
 
 
 @contextmanager
@@ -227,20 +236,12 @@ def _request(
             yield response
 
 
-def _check_response(
-    url: SplitResult, response: http.client.HTTPResponse, outcomes: Mapping[int, Outcome]
-) -> None:
+def _check_response(url: SplitResult, response: http.client.HTTPResponse) -> None:
     status, why = response.status, f"HTTP {response.status}"
-    if status // 100 == 2:
-        return
     if status // 100 == 3:
         raise Undelivered(why + _name_redirect(url, response.getheader("Location", "")))
-    wait_seconds = _read_retry_after(response.getheader("Retry-After", ""))
-    if status in outcomes:
-        raise Undelivered(why, outcomes[status], wait_seconds)
-    if wait_seconds or status in (401, 403, 404, 405, 429):
-        raise Undelivered(why, Outcome.SERVER_DOWN, wait_seconds)
-    raise Undelivered(why, Outcome.TEMPORARY)
+    if status // 100 != 2:
+        raise Undelivered(why, wait_seconds=_read_retry_after(response.getheader("Retry-After", "")))
 
 
 def _name_redirect(url: SplitResult, location: str) -> str:

@@ -19,14 +19,13 @@ from node.common.errors import OperationError, disk_errors
 from node.common.files import lock_folder, write_new
 from node.common.i18n.message import _
 from node.common.i18n.shared_messages import SENTENCE_ABOUT
+from node.common.outages import compute_retry_delay
 from node.wallet.notice_links import LINK_NAME_BYTES
 from node.wallet.subscription import CONFIRMATION, Consent, Contact, Holding, generate_key, open_box, seal_box
 from protocol.crypto import SecretKey
 from protocol.errors import Rejected
 from protocol.money import SECONDS_PER_DAY
 
-RETRY_SECONDS: Final = (60, 5 * 60, 30 * 60, 3_600)
-"""The delays between attempts. The last one repeats for as long as the matter is open."""
 ADDRESSED_SECONDS: Final = 14 * SECONDS_PER_DAY
 """For so long a notification to a particular address is tried."""
 KEPT_SECONDS: Final = 30 * SECONDS_PER_DAY
@@ -45,7 +44,7 @@ CREATE TABLE IF NOT EXISTS matters (
 CREATE INDEX IF NOT EXISTS waiting ON matters (rank, time) WHERE state = 'waiting';
 CREATE TABLE IF NOT EXISTS notes (name TEXT PRIMARY KEY, value TEXT) WITHOUT ROWID;
 """
-_UPGRADE: Final = f"""
+_TO_VERSION_1: Final = f"""
 BEGIN;
 ALTER TABLE contacts ADD consent TEXT DEFAULT 'given';
 ALTER TABLE contacts ADD refusal TEXT DEFAULT '';
@@ -61,10 +60,22 @@ PRAGMA user_version = 1;
 COMMIT;
 """
 """What has been added since release 0.2.0. The deleted matters wait again if they are still open."""
+_TO_VERSION_2: Final = """
+BEGIN;
+ALTER TABLE matters ADD since INTEGER;
+UPDATE matters SET since = time;
+UPDATE matters SET state = 'waiting' WHERE rank = 0 AND state IN ('undelivered', 'unsure');
+UPDATE contacts SET refusal = '', staleness = 2
+    WHERE box NOT NULL AND (refusal GLOB 'SMTP 55[013]' OR refusal GLOB 'SMTP 5?? 5.1.0');
+CREATE INDEX untried ON matters (rank, time) WHERE state = 'waiting' AND tries = 0;
+PRAGMA user_version = 2;
+COMMIT;
+"""
+"""Warnings that were given up wait again, and addresses that an unclear reply suspended are tried again."""
 
 
 class State(StrEnum):
-    """How far a matter is told."""
+    """How far a matter is told. An urgent one waits until it is told."""
 
     WAITING = "waiting"
     UNSURE = "unsure"
@@ -118,8 +129,8 @@ class Subscriber(NamedTuple):
     time_ms: int = 0
 
     def wants(self, item: dict[str, Any]) -> bool:
-        """Return whether an item of the account's list is to be told; a security warning needs no consent."""
-        return bool(item["stage"]) and not self.refusal and (self.consent == "given" or item["isUrgent"])
+        """Return whether an item of the account's list is to be told; a security warning always is."""
+        return bool(item["stage"]) and (item["isUrgent"] or (self.consent == "given" and not self.refusal))
 
 
 class Waiting(NamedTuple):
@@ -130,11 +141,6 @@ class Waiting(NamedTuple):
     letter: Notification | None
 
 
-def compute_retry_delay(failures_before: int) -> int:
-    """Return how many seconds to wait after a failure."""
-    return RETRY_SECONDS[min(failures_before, len(RETRY_SECONDS) - 1)]
-
-
 class NoticeBook:
     """The book of one notifier, and the key that opens its addresses."""
 
@@ -143,8 +149,9 @@ class NoticeBook:
         self.key = key
         self.link_key = hmac.digest(key.reveal(), b"links", "sha256")
         db.executescript(_SCHEMA)
-        if db.execute("PRAGMA user_version").fetchone() == (0,):
-            db.executescript(_UPGRADE)
+        (version,) = db.execute("PRAGMA user_version").fetchone()
+        for migration in (_TO_VERSION_1, _TO_VERSION_2)[version:]:
+            db.executescript(migration)
 
     def get_note(self, name: str) -> str:
         """Return what was noted under a name; empty: nothing."""
@@ -236,7 +243,7 @@ class NoticeBook:
         return self.db.execute(query, (consent, Staleness.CHANGED, link)).rowcount > 0
 
     def suspend(self, account: str, to: Contact, why: str) -> None:
-        """Send nothing more to an address that does not exist, if it is the account's present one."""
+        """Send only warnings to an address that does not exist, if it is the account's present one."""
         found = self.find_subscriber(account)
         if found and found.contact.address == to.address:
             self.db.execute("UPDATE contacts SET refusal = ? WHERE account = ?", (why, account))
@@ -284,8 +291,8 @@ class NoticeBook:
         ]
         self.db.executemany("DELETE FROM matters WHERE account = ? AND name = ?", gone)
         self.db.executemany(
-            "INSERT OR IGNORE INTO matters (account, name, state, rank, time, channel) "
-            "VALUES (?, ?, ?, ?, ?, ?)",
+            "INSERT OR IGNORE INTO matters (account, name, state, rank, time, channel, since) "
+            "VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?5)",
             [(account, name, State.WAITING, rank, now, channel) for name, rank in ranks.items()],
         )
         self.mark([account], Staleness.FRESH)
@@ -294,8 +301,8 @@ class NoticeBook:
         """Keep a whole notification until it has reached its address, which the account may give up; once."""
         box, expires = seal_box(letter, self.key.public_key, account), now + ADDRESSED_SECONDS
         self.db.execute(
-            "INSERT OR IGNORE INTO matters (account, name, state, rank, time, channel, box, expires) "
-            "VALUES (?, ?, ?, ?, ?, ?, ?, ?)",
+            "INSERT OR IGNORE INTO matters (account, name, state, rank, time, channel, box, expires, since) "
+            "VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?5)",
             (account, name, State.WAITING, rank, now, letter.to.channel, box, expires),
         )
 
@@ -304,21 +311,32 @@ class NoticeBook:
         self.db.execute("DELETE FROM matters WHERE expires <= ?", (now,))
 
     def find_next(
-        self, now: int, last: Rank, list_paused: Callable[[Rank], Collection[str]]
+        self, now: int, last: Rank, list_paused: Callable[[Rank], Collection[str]], doubted: Collection[str]
     ) -> Waiting | None:
-        """Return the matter that is next, of those up to a rank on a channel that is not paused for them."""
-        for rank in map(Rank, range(last + 1)):
-            paused = list_paused(rank)
-            query = (
-                "SELECT account, name, box FROM matters WHERE state = 'waiting' AND rank = ? AND time <= ? "
-                f"AND channel NOT IN ({', '.join('?' * len(paused))}) ORDER BY time LIMIT 1"
-            )
-            if row := self.db.execute(query, (rank, now, *paused)).fetchone():
-                account, name, box = row
-                letter = box and open_box(box, Notification, self.key, account)
-                if box and letter is None:
-                    raise _damaged(account, _("the key does not decrypt its address"))
-                return Waiting(account, name, letter)
+        """Return the matter that is next, of those up to a rank on a channel that is not paused for them.
+
+        Args:
+            doubted: the channels on which fewer tries count for more than the rank.
+        """
+        firsts = [self._find_first(now, rank, list_paused(rank)) for rank in map(Rank, range(last + 1))]
+        rows = [row for row in firsts if row is not None]
+        if not rows:
+            return None
+        account, name, box, *__ = min(rows, key=lambda row: row[4] if row[3] in doubted else 0)
+        letter = box and open_box(box, Notification, self.key, account)
+        if box and letter is None:
+            raise _damaged(account, _("the key does not decrypt its address"))
+        return Waiting(account, name, letter)
+
+    def _find_first(self, now: int, rank: Rank, paused: Collection[str]) -> Any:
+        """Return the least tried matter of a rank that is due. The first query needs no sorting."""
+        query = (
+            "SELECT account, name, box, channel, tries FROM matters WHERE state = 'waiting' AND rank = ? "
+            f"AND time <= ? AND channel NOT IN ({', '.join('?' * len(paused))}) "
+        )
+        for order in ("AND tries = 0 ORDER BY time", "ORDER BY tries, time"):
+            if row := self.db.execute(f"{query}{order} LIMIT 1", (rank, now, *paused)).fetchone():
+                return row
         return None
 
     def list_waiting(self, account: str) -> list[str]:
@@ -338,6 +356,16 @@ class NoticeBook:
             "WHERE account = ? AND name = ?"
         )
         self.db.executemany(query, [(state, why, state is State.TOLD, account, name) for name in names])
+
+    def note_failure(self, account: str, names: Iterable[str], state: State, why: str = "") -> None:
+        """Note that some matters have not certainly arrived. The urgent ones go on waiting."""
+        query = "UPDATE matters SET state = iif(rank = ?, state, ?), why = ? WHERE account = ? AND name = ?"
+        self.db.executemany(query, [(Rank.URGENT, state, why, account, name) for name in names])
+
+    def find_oldest_warning(self) -> int:
+        """Return since when the oldest urgent matter has waited; 0 if none does."""
+        query = "SELECT min(since) FROM matters WHERE state = 'waiting' AND rank = ?"
+        return int(self.db.execute(query, (Rank.URGENT,)).fetchone()[0] or 0)
 
     def postpone(self, account: str, names: Iterable[str], now: int) -> None:
         """Set the time of the next attempt; a matter that went along before its own time keeps that time."""
@@ -360,7 +388,7 @@ class NoticeBook:
         return self.db.execute(
             "UPDATE matters SET state = 'waiting', tries = 0, time = min(time, ?) "
             "WHERE (state IN ('waiting', 'undelivered') OR state = 'unsure' AND ?) "
-            "AND account NOT IN (SELECT account FROM contacts WHERE refusal != '')",
+            "AND (rank = 0 OR account NOT IN (SELECT account FROM contacts WHERE refusal != ''))",
             (now, unsure),
         ).rowcount
 

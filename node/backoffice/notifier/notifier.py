@@ -26,7 +26,7 @@ from node.backoffice.reminders.reminder import ACCOUNTS_MAX, OPERATORS
 from node.client.json_values import from_hex, to_hex
 from node.common.i18n.vocabulary import choose_vocabulary
 from node.common.log import get_logger
-from node.common.notifier_health import NotifierHealth
+from node.common.service_health import Health
 from node.wallet.notice_links import Action, decode_link
 from node.wallet.subscription import Consent, Contact, Reply, SubscriptionRequest, open_box, seal_box
 from protocol import crypto
@@ -38,12 +38,6 @@ ROUND_LETTERS: Final = 10
 RATE_SECONDS: Final = 60
 BULK_SECONDS: Final = 30
 """In so long, letters below a warning take half of the rate at most: a warning waits no longer for room."""
-_FINAL_STATES: Final = {
-    Outcome.REJECTED: State.UNDELIVERED,
-    Outcome.BAD_ADDRESS: State.UNDELIVERED,
-    Outcome.UNKNOWN: State.UNSURE,
-}
-"""The failures after which a notification is not tried again."""
 
 
 class Gateway(Protocol):
@@ -53,7 +47,7 @@ class Gateway(Protocol):
 
 
 class Notifier:
-    """Tell each matter once.
+    """Tell each matter once, and an urgent one until it has certainly arrived.
 
     Args:
         deliver: sends a letter, and calls its second argument before the other side can have it.
@@ -92,9 +86,11 @@ class Notifier:
             self._book.forget_addressed(self._sender.now)
         return lags or has_answered or is_busy or len(stale) == ACCOUNTS_MAX
 
-    def check_health(self) -> NotifierHealth:
-        """Return when the last round was, and which channels take nothing."""
-        return NotifierHealth(self._sender.now, outages.list_failing(self._book))
+    def check_health(self) -> Health:
+        """Return when the last round was, which channels take nothing, and whether a warning waits."""
+        book, sms = self._book, self._settings.sms
+        is_unchecked = sms is not None and sms.is_unchecked
+        return Health(self._sender.now, outages.list_failing(book), book.find_oldest_warning(), is_unchecked)
 
     def _read_changes(self) -> int:
         """Note whose lists are stale, and return the revision of the member directory.
@@ -169,11 +165,11 @@ class Notifier:
         if len(self._list_recent(BULK_SECONDS)) * RATE_SECONDS >= rate * BULK_SECONDS:
             last_rank = min(last_rank, Rank.WARNING)
         book, now = self._book, self._sender.now
-        waiting = book.find_next(now, last_rank, self._list_paused)
+        waiting = book.find_next(now, last_rank, self._list_paused, outages.list_doubted(book))
         if waiting is None:
             return False
         if waiting.letter is not None:
-            return self._send(waiting.account, [waiting.name], waiting.letter)
+            return self._send(waiting.account, [waiting.name], waiting.letter, is_addressed=True)
         subscriber = book.find_subscriber(waiting.account)
         assert subscriber is not None, "the matters of a list are deleted with the address"
         (items,) = self._read_lists([subscriber])
@@ -205,13 +201,16 @@ class Notifier:
         unsubscribe = sender.page and self._addresses.make_link(Action.UNSUBSCRIBE, subscriber)
         return write_letter(letter_id, to, [items[name] for name in names], sender, unsubscribe)
 
-    def _send(self, account: str, names: Sequence[str], letter: Notification) -> bool:
+    def _send(
+        self, account: str, names: Sequence[str], letter: Notification, *, is_addressed: bool = False
+    ) -> bool:
         """Send the letter about some matters, and note what became of it; returns False if it failed."""
         book, now, channel = self._book, self._sender.now, letter.to.channel
 
         def write_down() -> None:
             with book.db:
-                book.set_state(account, names, State.UNSURE)
+                book.note_failure(account, names, State.UNSURE)
+                book.postpone(account, names, now)
                 if channel == "sms":
                     book.count_sms(self._sender.today)
 
@@ -221,13 +220,13 @@ class Notifier:
             self._deliver(letter, write_down)
         except Undelivered as failure:
             with book.db:
-                book.set_state(
-                    account, names, _FINAL_STATES.get(failure.outcome, State.WAITING), str(failure)
-                )
+                book.note_failure(account, names, _find_state(failure), str(failure))
                 book.postpone(account, names, now)
                 outages.record_outcome(book, channel, failure, now)
-                if failure.outcome is Outcome.BAD_ADDRESS:
+                if failure.is_bad_address:
                     book.suspend(account, letter.to, str(failure))
+                if failure.is_bad_address and is_addressed:  # Nobody can replace a former address.
+                    book.set_state(account, names, State.UNDELIVERED, str(failure))
             self._log.warning("letter_failed", letter=letter.id, channel=channel, why=str(failure))
             return False
         with book.db:
@@ -332,6 +331,12 @@ def _describe_reader(subscriber: Subscriber) -> dict[str, Any]:
     if contact.debits_above is None:
         return reader
     return reader | {"debitsAbove": contact.debits_above, "debitsSince": subscriber.time_ms // 1_000}
+
+
+def _find_state(failure: Undelivered) -> State:
+    if failure.may_pass:
+        return State.WAITING
+    return State.UNSURE if failure.outcome is Outcome.UNKNOWN else State.UNDELIVERED
 
 
 def _rank(item: dict[str, Any]) -> Rank:

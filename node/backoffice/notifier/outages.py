@@ -5,21 +5,11 @@ from typing import Final
 import msgspec
 
 from node.backoffice.notifier.channels import Outcome, Undelivered
-from node.backoffice.notifier.database import NoticeBook, compute_retry_delay
-from node.common.notifier_health import FailingChannel
+from node.backoffice.notifier.database import NoticeBook
+from node.common.outages import FOREVER, Outage, add_failure, end_pause
+from node.common.service_health import Failing
 
-FOREVER: Final = 1 << 48
-"""The end of a pause that only `coopd notify retry` ends."""
 _NOTE: Final = "outages"
-
-
-class Outage(msgspec.Struct):
-    """The failures of a channel since its last success; times are Unix seconds."""
-
-    since: int
-    why: str = ""
-    pauses: int = 0
-    paused_until: int = 0
 
 
 def load_outages(book: NoticeBook) -> dict[str, Outage]:
@@ -36,14 +26,8 @@ def record_outcome(book: NoticeBook, channel: str, failure: Undelivered | None, 
     outages = load_outages(book)
     if failure is None:
         outages.pop(channel, None)
-    elif failure.outcome is not Outcome.BAD_ADDRESS:
-        outage = outages.setdefault(channel, Outage(now))
-        outage.why = str(failure)
-        if failure.outcome is Outcome.SERVER_GONE:
-            outage.paused_until = FOREVER
-        elif failure.outcome is Outcome.SERVER_DOWN:
-            outage.paused_until = now + max(compute_retry_delay(outage.pauses), failure.wait_seconds)
-            outage.pauses += 1
+    elif failure.outcome is not Outcome.REFUSED:
+        outages[channel] = add_failure(outages.get(channel), str(failure), now, failure.wait_seconds)
     _save(book, outages)
 
 
@@ -52,15 +36,24 @@ def list_paused(book: NoticeBook, now: int) -> list[str]:
     return [channel for channel, outage in load_outages(book).items() if now < outage.paused_until]
 
 
+def list_doubted(book: NoticeBook) -> list[str]:
+    """List the channels whose next attempt takes the least tried notification, whatever its rank.
+
+    That is every second attempt of an outage, so that one notification which the server dislikes cannot hold
+    up all the others, and a warning never waits for more than one of them.
+    """
+    return [channel for channel, outage in load_outages(book).items() if outage.pauses % 2]
+
+
 def end_pauses(book: NoticeBook) -> None:
     """Let every channel be tried again; an outage itself ends only with a success."""
-    _save(book, {channel: Outage(one.since, one.why) for channel, one in load_outages(book).items()})
+    _save(book, {channel: end_pause(one) for channel, one in load_outages(book).items()})
 
 
-def list_failing(book: NoticeBook) -> tuple[FailingChannel, ...]:
+def list_failing(book: NoticeBook) -> tuple[Failing, ...]:
     """List the outages that still matter, because something has not arrived."""
     return tuple(
-        FailingChannel(channel, outage.since, outage.why)
+        Failing(channel, outage.since, outage.why)
         for channel, outage in load_outages(book).items()
         if outage.paused_until == FOREVER or book.has_outstanding(channel)
     )

@@ -15,8 +15,8 @@ from node.common.config import is_loopback
 from node.common.host_names import encode_mail_domain
 from node.common.i18n.catalogue import list_languages
 from node.common.i18n.message import _, join_messages
-from node.common.notifier_health import FOLDER
 from node.common.parsing import normalise
+from node.common.service_health import NOTIFIER_FOLDER
 from node.common.settings_table import HOST, SettingsTable
 from node.common.toml_file import read_toml_file
 from node.wallet.subscription import CHANNELS, Channel, Contact
@@ -117,7 +117,7 @@ def load_notify_settings(path: Path) -> NotifySettings:
     if not (mail or sms or webhook):
         top.refuse("mail", _("it needs at least one of `mail`, `sms` and `webhook`"))
     return NotifySettings(
-        path.parent / FOLDER,
+        path.parent / NOTIFIER_FOLDER,
         top.url("gateway").geturl() if "gateway" in top.values else "",
         top.secret("token_file") if "token_file" in top.values else None,
         _read_mail(mail) if mail else None,

@@ -25,7 +25,7 @@ _RESERVE_DIVISOR: Final = 10
 """A tenth of a day's messages is kept for urgent ones, so that reminders cannot crowd out a warning."""
 _CONTENT_TYPES: Final = {"form": "application/x-www-form-urlencoded", "json": "application/json", "query": ""}
 SMS_KEYS: Final = (
-    *("url", "country", *_CONTENT_TYPES, "accepted"),
+    *("url", "country", *_CONTENT_TYPES, "accepted", "trust_status"),
     *("headers_file", "secret_file", "ca_file", "maximum_a_day"),
 )
 _PLACEHOLDER: Final = re.compile(r"\{(\w+)\}")
@@ -48,7 +48,8 @@ class SmsGateway:
         country: the ISO code of the country of numbers that have no prefix.
         encoding: how `fields` are sent: form, json or query.
         fields: with placeholders in their texts.
-        accepted: what the answer must contain; empty if its status is enough.
+        accepted: what the answer must contain; empty: only its status is read.
+        trusts_status: the operator has stated that a status of 2xx is enough.
     """
 
     url: SplitResult
@@ -57,9 +58,15 @@ class SmsGateway:
     encoding: str
     fields: Mapping[str, Any]
     accepted: str
+    trusts_status: bool
     maximum_a_day: int
     headers: Mapping[str, str] = field(repr=False)
     secret: str = field(repr=False)
+
+    @property
+    def is_unchecked(self) -> bool:
+        """Return whether nothing says how an accepted message is recognised, as earlier releases allowed."""
+        return not (self.accepted or self.trusts_status)
 
     def get_allowance(self, *, is_urgent: bool) -> int:
         """Return after how many messages of a day a notification waits for the next day."""
@@ -137,6 +144,9 @@ def read_sms_gateway(table: SettingsTable) -> SmsGateway:
     if len(encodings) != 1:
         table.refuse("form", _("it needs exactly one of `form`, `json` and `query`"))
     placeholders = _check_fields(table, encodings[0])
+    trusts_status = table.values.get("trust_status", False)
+    if not isinstance(trusts_status, bool):
+        table.refuse("trust_status", _("it must be true or false"))
     return SmsGateway(
         url,
         table.tls() if url.scheme == "https" else None,
@@ -144,6 +154,7 @@ def read_sms_gateway(table: SettingsTable) -> SmsGateway:
         encodings[0],
         table.values[encodings[0]],
         table.text("accepted", ""),
+        trusts_status,
         table.number("maximum_a_day", MESSAGES_A_DAY, MESSAGES_A_DAY_MAX),
         _read_headers(table) if "headers_file" in table.values else {},
         table.secret("secret_file") if "secret" in placeholders else "",

@@ -35,13 +35,11 @@ from node.common.i18n.dates import say_day
 from node.common.i18n.message import _
 from node.common.i18n.shared_messages import SENTENCE
 from node.common.log import get_logger, set_up
-from node.common.notifier_health import SETTINGS_FILE, NotifierHealth, save_health
+from node.common.service_health import NOTIFIER_SETTINGS, UNCHECKED_SMS, save_health
 from node.wallet.subscription import Contact
 
 PAUSE_SECONDS: Final = 2
 """Between two rounds when nothing waits."""
-HEALTH_SECONDS: Final = 60
-"""How often the notifier reports to its node."""
 
 notify_app = App(
     name="notify",
@@ -64,7 +62,7 @@ def run_notifier(*, once: bool = False, dry_run: bool = False) -> None:
     set_up()
     with open_notice_book(settings.folder) as book:
         notifier: Notifier | None = None
-        is_reached, health = True, NotifierHealth(0)
+        is_reached = True
         while True:
             try:
                 notifier = notifier or Notifier(
@@ -73,7 +71,8 @@ def run_notifier(*, once: bool = False, dry_run: bool = False) -> None:
                 is_busy = True
                 while is_busy:
                     is_busy = notifier.run_round()
-                    health = _report_health(settings, notifier, health)
+                    with disk_errors("notify.disk", _("open the notifier's directory")):
+                        save_health(settings.folder, notifier.check_health())
                 is_reached = True
             except Failure as failure:
                 if once or slug_of(failure) not in ASK_ANOTHER:
@@ -84,15 +83,6 @@ def run_notifier(*, once: bool = False, dry_run: bool = False) -> None:
             if once:
                 return
             time.sleep(PAUSE_SECONDS)
-
-
-def _report_health(settings: NotifySettings, notifier: Notifier, saved: NotifierHealth) -> NotifierHealth:
-    health = notifier.check_health()
-    if health.failing == saved.failing and abs(health.time - saved.time) < HEALTH_SECONDS:
-        return saved
-    with disk_errors("notify.disk", _("open the notifier's directory")):
-        save_health(settings.folder, health)
-    return health
 
 
 def _show_waiting(settings: NotifySettings) -> None:
@@ -158,6 +148,8 @@ def show_status() -> None:
     lines = [tr("Nothing is being delivered by {channel}: {why}", **one) for one in found["outages"]]
     lines += [tr("The address of {account} is suspended: {why}", **one) for one in found["suspended"]]
     lines += ["   ".join(one.values()) for one in found["failed"]]
+    found["isSmsUnchecked"] = settings.sms is not None and settings.sms.is_unchecked
+    lines += [tr(SENTENCE(text=UNCHECKED_SMS))] if found["isSmsUnchecked"] else []
     session.terminal.show(found, "\n".join([head, *lines]))
     if lines:
         raise SystemExit(Exit.REFUSED)
@@ -190,7 +182,9 @@ def show_service(*, user: str = "") -> None:
 
 
 def _load_settings() -> NotifySettings:
-    return load_notify_settings((session.home or find_home("coopd")).expanduser().absolute() / SETTINGS_FILE)
+    return load_notify_settings(
+        (session.home or find_home("coopd")).expanduser().absolute() / NOTIFIER_SETTINGS
+    )
 
 
 def _connect(settings: NotifySettings) -> Client:

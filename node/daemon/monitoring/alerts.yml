@@ -201,8 +201,16 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "The notifier of {{ $labels.instance }} has delivered nothing for over an hour, not even security warnings"
+          summary: "The notifier of {{ $labels.instance }} has stopped or failed for over an hour, or cannot confirm that security warnings arrive"
           do: "coopd notify status; fix the cause, then coopd notify retry"
+
+      - alert: CoopdConnectorFailing
+        expr: coopd_warnings{kind="connector_failing"} > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A connector of {{ $labels.instance }} has stopped or failed for over ten minutes, so payments or pay-outs wait"
+          do: "coopd bank status; fix the cause, then coopd bank retry"
 
       - alert: CoopdNoInternalControl
         expr: coopd_warnings{kind="no_controls"} > 0

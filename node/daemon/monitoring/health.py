@@ -31,7 +31,7 @@ from node.common.i18n.daemon_texts import (
     STRANDED,
     VALIDATOR_UNSEEN,
 )
-from node.common.notifier_health import list_notifier_warnings
+from node.common.service_health import list_connector_warnings, list_notifier_warnings
 from node.daemon.monitoring.parts import Parts
 from node.daemon.net.transport import PeerId
 from node.store.backup.last_backup import load_last_backup
@@ -66,6 +66,7 @@ KINDS: Final = {
     "data_damaged": True,
     "backup_old": True,
     "notifications_failing": True,
+    "connector_failing": True,
     "no_controls": True,
     "clock_moved": True,
 }
@@ -98,8 +99,9 @@ def find_warnings(parts: Parts) -> list[Warned]:
         found.append(Warned("data_damaged", text))
     found += [Warned("data_damaged", text) for text in parts.directory.warnings]
     found += [Warned("backup_old", text) for text in _find_backup(parts)]
-    failing = list_notifier_warnings(parts.config.home, parts.clock.wall_ms() // 1_000)
-    found += [Warned("notifications_failing", text) for text in failing]
+    home, now = parts.config.home, parts.clock.wall_ms() // 1_000
+    found += [Warned("notifications_failing", text) for text in list_notifier_warnings(home, now)]
+    found += [Warned("connector_failing", text) for text in list_connector_warnings(home, now)]
     found += [] if parts.upcoming.has_controls else [Warned("no_controls", NO_CONTROLS())]
     if isinstance(parts.clock, SystemClock) and parts.clock.offset_ms:
         text = CLOCK_MOVED(offset_ms=parts.clock.offset_ms // 1000)

@@ -14,7 +14,7 @@ from aiosmtpd.smtp import SMTP
 
 
 class Mailbox:
-    """What a mail server took. It gives the `replies` by command, and calls `on_mail` before it confirms."""
+    """What a mail server took. It gives `replies` by command or recipient, and calls `on_mail` at the end."""
 
     def __init__(self) -> None:
         self.port = self.refused = 0
@@ -32,7 +32,7 @@ class Mailbox:
 
     async def handle_RCPT(self, server: Any, session: Any, envelope: Any, to: str, _: Any) -> str:
         envelope.rcpt_tos.append(to)
-        return self._refuse("RCPT") or "250 OK"
+        return self._refuse("RCPT") or self._refuse(to) or "250 OK"
 
     async def handle_DATA(self, server: Any, session: Any, envelope: Any) -> str:
         if reply := self._refuse("DATA"):

@@ -12,11 +12,12 @@ import pytest
 
 from node.backoffice.notifier import channels, database
 from node.backoffice.notifier.channels import RETRY_AFTER_SECONDS_MAX, Outcome, Undelivered, deliver
-from node.backoffice.notifier.database import ADDRESSED_SECONDS, RETRY_SECONDS, open_notice_book
+from node.backoffice.notifier.database import ADDRESSED_SECONDS, open_notice_book
 from node.backoffice.notifier.settings import NotifySettings, load_notify_settings
 from node.backoffice.notifier.templates import write_test
 from node.common.files import write_whole
-from node.common.notifier_health import FAILING_SECONDS_MAX, list_notifier_warnings
+from node.common.outages import RETRY_SECONDS
+from node.common.service_health import NOTIFIER_FAILING_SECONDS, list_notifier_warnings
 from node.wallet.subscription import Contact, generate_key, seal_box
 from tests.node.backoffice.notifier.conftest import DAY, SECRET, Post, type_coopd
 from tests.node.backoffice.notifier.receivers import serve_hook, serve_mail
@@ -51,7 +52,8 @@ def test_a_warning_outlives_an_outage_of_days_and_the_node_reports_the_outage(po
     for _ in range(3):
         assert post.work(DAY) == []
     assert list_warnings(post) == [
-        "notifications by mail have failed for 72 h (SMTP 452 4.3.1): coopd notify status"
+        "notifications by mail have failed for 72 h (SMTP 452 4.3.1): coopd notify status",
+        "a security warning has not been delivered for 72 h: coopd notify status",
     ]
     code, text = type_coopd(post.home, "notify", "status")
     assert code == 1 and "pending 1" in text and "SMTP 452 4.3.1" in text and "members.test" not in text
@@ -59,8 +61,10 @@ def test_a_warning_outlives_an_outage_of_days_and_the_node_reports_the_outage(po
     ((_, text),) = post.work(RETRY_SECONDS[-1])
     assert "Another key" in text and post.work(DAY) == [] and list_warnings(post) == []
     now = post.call("page_getSetup")["time"]
-    assert list_notifier_warnings(post.home, now + FAILING_SECONDS_MAX) == []
-    assert "has not worked for 1 h" in list_notifier_warnings(post.home, now + FAILING_SECONDS_MAX + 1)[0]
+    assert list_notifier_warnings(post.home, now + NOTIFIER_FAILING_SECONDS) == []
+    assert (
+        "has not worked for 1 h" in list_notifier_warnings(post.home, now + NOTIFIER_FAILING_SECONDS + 1)[0]
+    )
 
 
 def test_a_failing_server_gets_one_attempt_for_all_and_retry_ends_the_wait(post: Post) -> None:
@@ -93,8 +97,8 @@ def test_who_takes_an_account_during_an_outage_cannot_silence_it(
 def test_an_unanswered_mail_is_not_sent_again_unless_the_operator_asks(
     post: Post, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    post.subscribe("cy")
-    start_takeover(post)
+    post.subscribe("fay")
+    post.act(PAYMENT)
     has_given_up, has_mail = threading.Event(), threading.Event()
     post.box.on_mail = lambda: (has_mail.set(), has_given_up.wait(PATIENCE_SECONDS))
     with monkeypatch.context() as patch:
@@ -102,7 +106,7 @@ def test_an_unanswered_mail_is_not_sent_again_unless_the_operator_asks(
         post.notifier.run_round()
     assert has_mail.wait(PATIENCE_SECONDS)
     has_given_up.set()
-    assert len(post.work(DAY)) == 1 and post.book.summarise()["unsure"] == 1
+    assert len(post.work(3_600)) == 1 and post.book.summarise()["unsure"] == 1
     assert "tried again: 0." in type_coopd(post.home, "notify", "retry").text and post.work() == []
     type_coopd(post.home, "notify", "retry", "--unconfirmed")
     assert len(post.work()) == 1
@@ -161,26 +165,37 @@ def send(settings: NotifySettings, text: str = "Hello") -> None:
 
 
 @pytest.mark.parametrize(
-    ("command", "reply", "why", "outcome"),
+    ("command", "reply", "why", "meaning"),
     [
-        ("MAIL", "550 5.7.30 basic login is off", "SMTP 550 5.7.30", Outcome.SERVER_DOWN),
-        ("RCPT", "550 no such user", "SMTP 550", Outcome.BAD_ADDRESS),
-        ("RCPT", "550 5.2.1 disabled", "SMTP 550 5.2.1", Outcome.BAD_ADDRESS),
-        ("RCPT", "550 5.7.1 relaying denied", "SMTP 550 5.7.1", Outcome.TEMPORARY),
-        ("RCPT", "553 5.1.8 bad sender", "SMTP 553 5.1.8", Outcome.TEMPORARY),
-        ("RCPT", "552 5.2.2 mailbox full", "SMTP 552 5.2.2", Outcome.TEMPORARY),
-        ("RCPT", "421 closing", "SMTP 421", Outcome.SERVER_DOWN),
-        ("DATA", "451 later", "SMTP 451", Outcome.TEMPORARY),
-        ("DATA", "554 5.6.0 spam", "SMTP 554 5.6.0", Outcome.REJECTED),
+        ("MAIL", "550 5.7.30 basic login is off", "SMTP 550 5.7.30", "unavailable"),
+        ("RCPT", "550 no such user", "SMTP 550", "bad address"),
+        ("RCPT", "550 5.2.1 disabled", "SMTP 550 5.2.1", "bad address"),
+        ("RCPT", "550 relay not permitted", "SMTP 550", "unavailable"),
+        ("RCPT", "550 Sender verify failed: no such user", "SMTP 550", "unavailable"),
+        ("RCPT", "550 5.1.0 address rejected", "SMTP 550 5.1.0", "unavailable"),
+        ("RCPT", "550 5.7.1 relaying denied", "SMTP 550 5.7.1", "unavailable"),
+        ("RCPT", "553 5.1.8 bad sender", "SMTP 553 5.1.8", "unavailable"),
+        ("RCPT", "552 5.2.2 mailbox full", "SMTP 552 5.2.2", "refused for now"),
+        ("RCPT", "450 4.2.0 greylisted", "SMTP 450 4.2.0", "refused for now"),
+        ("RCPT", "421 closing", "SMTP 421", "unavailable"),
+        ("DATA", "451 later", "SMTP 451", "unavailable"),
+        ("DATA", "550 5.4.5 Daily user sending limit exceeded", "SMTP 550 5.4.5", "unavailable"),
+        ("DATA", "554 5.6.0 spam", "SMTP 554 5.6.0", "refused"),
     ],
 )
 def test_what_a_reply_of_a_mail_server_means(
-    tmp_path: Path, command: str, reply: str, why: str, outcome: Outcome
+    tmp_path: Path, command: str, reply: str, why: str, meaning: str
 ) -> None:
     with serve_mail() as box, pytest.raises(Undelivered) as failure:
         box.replies[command] = reply
         send(write_mail_settings(tmp_path, box.port))
-    assert (str(failure.value), failure.value.outcome) == (why, outcome)
+    assert (str(failure.value), name_meaning(failure.value)) == (why, meaning)
+
+
+def name_meaning(failure: Undelivered) -> str:
+    if failure.outcome is Outcome.REFUSED and (failure.is_bad_address or failure.may_pass):
+        return "bad address" if failure.is_bad_address else "refused for now"
+    return failure.outcome.name.lower()
 
 
 def test_a_slow_mail_server_is_waited_for_and_gets_a_display_name_and_every_dot(
@@ -200,15 +215,15 @@ def test_a_slow_mail_server_is_waited_for_and_gets_a_display_name_and_every_dot(
 @pytest.mark.parametrize(
     ("status", "headers", "why", "outcome", "wait"),
     [
-        (308, {"Location": "/b?key=1"}, r"HTTP 308 -> http://127.0.0.1:\d+/b$", Outcome.SERVER_DOWN, 0),
-        (401, {}, "HTTP 401", Outcome.SERVER_DOWN, 0),
-        (422, {}, "HTTP 422", Outcome.BAD_ADDRESS, 0),
-        (500, {"Retry-After": "soon"}, "HTTP 500", Outcome.TEMPORARY, 0),
+        (308, {"Location": "/b?key=1"}, r"HTTP 308 -> http://127.0.0.1:\d+/b$", Outcome.UNAVAILABLE, 0),
+        (401, {}, "HTTP 401", Outcome.UNAVAILABLE, 0),
+        (422, {}, "HTTP 422", Outcome.REFUSED, 0),
+        (500, {"Retry-After": "soon"}, "HTTP 500", Outcome.UNAVAILABLE, 0),
         (
             503,
             {"Retry-After": formatdate(2**37, usegmt=True)},
             "503",
-            Outcome.SERVER_DOWN,
+            Outcome.UNAVAILABLE,
             RETRY_AFTER_SECONDS_MAX,
         ),
     ],
@@ -248,3 +263,21 @@ def test_a_book_of_the_last_release_keeps_its_addresses_and_what_was_told(tmp_pa
         held = book.describe("a")
         assert (held.contact, held.consent, held.letters) == (contact, "given", [("one", "told", 0)])
         assert book.set_consent(book.find_subscriber("a").link, "withdrawn")
+
+
+def test_a_book_that_gave_a_warning_up_tries_it_again(tmp_path: Path) -> None:
+    key, contact = generate_key(), Contact("mail", "a@b.test")
+    write_whole(tmp_path / "notifier.key", key.reveal())
+    refusals = {"a": "SMTP 550", "b": "SMTP 550 5.1.1"}
+    rows = [("warning", "undelivered", 0), ("unanswered", "unsure", 0), ("reminder", "unsure", 2)]
+    with closing(sqlite3.connect(tmp_path / "book.sqlite")) as db, db:
+        db.executescript(database._SCHEMA + database._TO_VERSION_1)
+        for name, refusal in refusals.items():
+            row = (name, seal_box(contact, key.public_key, name), refusal)
+            db.execute("INSERT INTO contacts VALUES (?, ?, 0, 1, 0, 0, 'given', ?, NULL)", row)
+        db.executemany("INSERT INTO matters VALUES ('a', ?, ?, ?, 77, 1, '', 'mail', NULL, NULL)", rows)
+    for _ in range(2):
+        with open_notice_book(tmp_path) as book:
+            assert sorted(book.list_waiting("a")) == ["unanswered", "warning"]
+            assert (book.list_suspended(), book.find_oldest_warning()) == ([("b", "SMTP 550 5.1.1")], 77)
+            assert book.summarise()["unsure"] == 1

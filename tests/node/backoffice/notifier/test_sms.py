@@ -83,13 +83,13 @@ def test_the_settings_of_the_guide_work_and_accepted_decides(tmp_path: Path) -> 
 @pytest.mark.parametrize(
     ("status", "outcome"),
     [
-        (200, Outcome.REJECTED),
-        (302, Outcome.SERVER_DOWN),
-        (400, Outcome.REJECTED),
-        (402, Outcome.SERVER_DOWN),
-        (422, Outcome.REJECTED),
-        (429, Outcome.SERVER_DOWN),
-        (500, Outcome.TEMPORARY),
+        (200, Outcome.UNAVAILABLE),
+        (302, Outcome.UNAVAILABLE),
+        (400, Outcome.UNAVAILABLE),
+        (402, Outcome.UNAVAILABLE),
+        (422, Outcome.UNAVAILABLE),
+        (429, Outcome.UNAVAILABLE),
+        (500, Outcome.UNAVAILABLE),
         (504, Outcome.UNKNOWN),
     ],
 )
@@ -118,7 +118,7 @@ def test_numbers_get_their_international_form_and_an_impossible_one_is_not_sent(
         for number in ("071234", "+999123456789"):
             with pytest.raises(Undelivered) as failure:
                 send(settings, number)
-            assert failure.value.outcome is Outcome.BAD_ADDRESS
+            assert failure.value.is_bad_address
     assert [one["to"] for one in take(hook)] == ["+254712345678", "+254712345678", "+8613800000000"]
 
 
@@ -181,6 +181,7 @@ def test_the_daily_maximum_outlasts_a_restart_and_keeps_room_for_a_warning(post:
         ('form = { to = ["{to}"], text = "{text}" }', "texts or whole numbers"),
         ('json = { a = "{to}{text}", at = 2027-01-01 }', "texts or whole numbers"),
         ('form = { a = "{to}{text}{secret}" }', "'sms.secret_file': it is missing"),
+        (FORM + '\ntrust_status = "yes"', "true or false"),
         (FORM + '\nheaders_file = "key"', "each line must be a header"),
         (FORM + f"\nmaximum_a_day = {MESSAGES_A_DAY_MAX + 1}", "1,000,000"),
     ],

@@ -10,7 +10,7 @@ import trio
 from node.common.config import CONSENSUS_KEY
 from node.common.i18n.translation import translate
 from node.common.metrics import DAEMON_METRICS
-from node.common.notifier_health import FailingChannel, NotifierHealth, save_health
+from node.common.service_health import Failing, Health, save_health
 from node.daemon.consensus.signer import Signer
 from node.daemon.ipc import metric_samples
 from node.daemon.monitoring import health
@@ -188,16 +188,21 @@ async def test_an_old_backup_is_seen_and_ends_nothing(tmp_path: Path) -> None:
         assert Seen(net, 0).kinds == {"backup_old"}
 
 
-async def test_a_notifier_that_delivers_nothing_is_seen_and_ends_nothing(tmp_path: Path) -> None:
+async def test_a_failing_notifier_and_a_stopped_connector_are_seen_and_end_nothing(tmp_path: Path) -> None:
     async with cluster(tmp_path, validators_count=1) as net:
         await height_everywhere(net, 1)
         home, now = net.configs[0].home, net.nodes[0].clock.wall_ms() // 1_000
         (home / "notify").mkdir()
-        save_health(home / "notify", NotifierHealth(now, (FailingChannel("mail", now - 7_200, "SMTP 535"),)))
+        save_health(home / "notify", Health(now, (Failing("mail", now - 7_200, "SMTP 535"),)))
         assert Seen(net, 0).kinds == set(), "the notifier's settings have been removed"
         (home / "notify.toml").touch()
         seen = Seen(net, 0)
         assert (seen.kinds, seen.is_ready) == ({"notifications_failing"}, True) and "SMTP 535" in seen.text
+        (home / "connector-state").mkdir()
+        (home / "bank.toml").touch()
+        save_health(home / "connector-state", Health(now - 3_600))
+        seen = Seen(net, 0)
+        assert (seen.kinds, seen.is_ready) == ({"notifications_failing", "connector_failing"}, True)
 
 
 async def test_growth_is_seen_long_before_the_limits(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -27,6 +27,7 @@ from node.common.i18n.translation import as_message
 from node.common.ipc.messages import Admin, Answer, Request, Verdict
 from node.common.rpc_errors import RpcFailure, failure_of_rejection
 from node.gateway.access import Caller
+from node.gateway.connector_reports import ConnectorReport
 from node.gateway.daemon_client import DaemonClient, DaemonUnreachable
 from node.gateway.directory_service import DirectoryService
 from node.gateway.notice_relay import Relay
@@ -141,6 +142,7 @@ class Service:
         self.relay = Relay()
         self.statements = StatementUploads()
         self.prompts = PromptRelay()
+        self.connector_reports: dict[int, ConnectorReport] = {}
         self.directory = DirectoryService(store, daemon, home)
         self._submitted: OrderedDict[TxId, bytes] = OrderedDict()
         self._submitted_bytes = 0

@@ -1,5 +1,6 @@
 """What a connector keeps on disk, in SQLite. It holds receipts and amounts, but no names or phone numbers.
 
+It records what the provider has said, and never what the ledger has done with that.
 Each method is one transaction, and is durable when it returns. The listener's threads use it too.
 """
 
@@ -14,12 +15,15 @@ from enum import StrEnum
 from pathlib import Path
 from typing import Final, NamedTuple
 
+import msgspec
+
 from node.backoffice.connectors.interface import Announcement, Entry, Outcome, Payout, Purpose, Status
+from node.backoffice.connectors.payout_ids import NEW_CLAIM_BYTES, compute_former_prefix
 from node.common.errors import OperationError, disk_errors
 from node.common.files import lock_folder
 from node.common.i18n.message import _
 from node.common.i18n.shared_messages import SENTENCE_ABOUT
-from protocol.contracts.bank.connector_records import CLAIM_BYTES
+from node.common.outages import Outage
 from protocol.money import SECONDS_PER_DAY
 
 KEPT_SECONDS: Final = 30 * SECONDS_PER_DAY
@@ -28,7 +32,6 @@ ANNOUNCEMENTS_MAX: Final = 1_000
 """Unconfirmed announcements of one account; the oldest make room."""
 
 _SCHEMA: Final = """
-PRAGMA synchronous = EXTRA;
 CREATE TABLE IF NOT EXISTS notes (
     account TEXT, name TEXT, value TEXT, PRIMARY KEY (account, name)) WITHOUT ROWID;
 CREATE TABLE IF NOT EXISTS entries (
@@ -46,6 +49,40 @@ CREATE TABLE IF NOT EXISTS paths (
     path TEXT PRIMARY KEY, account TEXT, purpose TEXT, number INTEGER, reference TEXT, amount TEXT,
     time INTEGER) WITHOUT ROWID;
 """
+"""As release 0.2.0 wrote it. A new file begins so too, and is migrated like an old one."""
+_TO_VERSION_1: Final = """
+ALTER TABLE entries RENAME TO old_entries;
+CREATE TABLE entries (
+    number INTEGER PRIMARY KEY AUTOINCREMENT, account TEXT, receipt TEXT, day TEXT, amount TEXT,
+    reference TEXT, suggestion INTEGER, payout_id TEXT, time INTEGER, why TEXT DEFAULT '',
+    UNIQUE (account, receipt, amount));
+INSERT INTO entries SELECT rowid, account, receipt, day, amount, reference, suggestion,
+    iif(amount LIKE '-%' AND reference LIKE 'RF__P%',
+        '{prefix}' || CAST(substr(reference, 6) AS INTEGER), ''),
+    time, why FROM old_entries;
+DROP TABLE old_entries;
+ALTER TABLE payouts RENAME TO old_payouts;
+CREATE TABLE payouts (
+    account TEXT, id TEXT, claim BLOB, stage TEXT, code TEXT DEFAULT '', ask_at INTEGER DEFAULT 0,
+    questions INTEGER DEFAULT 0, PRIMARY KEY (account, id)) WITHOUT ROWID;
+INSERT INTO payouts SELECT account, '{prefix}' || number, claim, stage, code, ask_at, questions
+    FROM old_payouts;
+DROP TABLE old_payouts;
+ALTER TABLE paths ADD payout_id TEXT;
+ALTER TABLE paths ADD requested INTEGER DEFAULT 0;
+ALTER TABLE paths ADD phone_ending TEXT DEFAULT '';
+UPDATE paths SET payout_id = '{prefix}' || number;
+PRAGMA user_version = 1;
+"""
+"""Entries lose their mark of being done, and pay-outs keep the IDs under which they were sent."""
+
+
+class Service(StrEnum):
+    """The requests to a provider that fail, and are paused, together."""
+
+    POLL = "poll"
+    PAYOUTS = "payouts"
+    STATUS = "status"
 
 
 class Stage(StrEnum):
@@ -79,6 +116,18 @@ class Progress(NamedTuple):
     ask_at: int
     questions: int
 
+    def is_changed_by(self, status: Status) -> bool:
+        """Return whether an answer says more than is known."""
+        return self.stage in _REPLACES[status] and self.stage.value != status.value
+
+
+class KeptEntry(NamedTuple):
+    """An entry with its place in the order of arrival, and why the ledger last refused it."""
+
+    number: int
+    entry: Entry
+    why: str
+
 
 class ConnectorBook:
     """The state of the connector of one linked account."""
@@ -104,64 +153,72 @@ class ConnectorBook:
             with self._transaction() as db:
                 db.execute("REPLACE INTO notes VALUES (?, ?, ?)", (self._account, name, value))
 
+    # --- outages
+
+    def find_outage(self, service: Service) -> Outage | None:
+        """Return how a service has failed since its last success."""
+        note = self.get_note(f"outage {service}")
+        return msgspec.json.decode(note, type=Outage) if note else None
+
+    def put_outage(self, service: Service, outage: Outage | None) -> None:
+        """Note an outage, or its end."""
+        self.put_note(f"outage {service}", "" if outage is None else msgspec.json.encode(outage).decode())
+
+    def list_outages(self) -> dict[Service, Outage]:
+        """Return the outages by service."""
+        return {service: outage for service in Service if (outage := self.find_outage(service))}
+
+    def is_paused(self, service: Service, now: int) -> bool:
+        """Return whether a service gets no request now."""
+        outage = self.find_outage(service)
+        return outage is not None and now < outage.paused_until
+
     # --- entries
 
     def save_poll(self, entries: Iterable[Entry], cursor: str, now: int) -> None:
-        """Keep the new entries of a poll together with its cursor, and forget what is too old."""
+        """Keep the new entries of a poll together with its cursor; forget old announcements and paths."""
         with self._transaction() as db:
             for entry in entries:
                 self._add_entry(db, entry, now)
             db.execute("REPLACE INTO notes VALUES (?, 'cursor', ?)", (self._account, cursor))
-            db.execute("DELETE FROM entries WHERE is_done AND time < ?", (now - KEPT_SECONDS,))
             db.execute("DELETE FROM announcements WHERE time < ?", (now - KEPT_SECONDS,))
             db.execute("DELETE FROM paths WHERE time < ?", (now - KEPT_SECONDS,))
 
     def _add_entry(self, db: sqlite3.Connection, entry: Entry, now: int) -> None:
         receipt = entry.receipt.upper()
         db.execute(
-            "INSERT OR IGNORE INTO entries (account, receipt, day, amount, reference, suggestion, time) "
-            "VALUES (?, ?, ?, ?, ?, ?, ?)",
-            (
-                self._account,
-                receipt,
-                str(entry.day),
-                str(entry.amount),
-                entry.reference,
-                entry.suggestion,
-                now,
-            ),
+            "INSERT OR IGNORE INTO entries (account, receipt, day, amount, reference, suggestion, payout_id, "
+            "time) VALUES (?, ?, ?, ?, ?, ?, ?, ?)",
+            (self._account, receipt, str(entry.day), str(entry.amount), *entry[3:], now),
         )
         db.execute("DELETE FROM announcements WHERE account = ? AND receipt = ?", (self._account, receipt))
 
-    def list_waiting(self, due: int | None = None, limit: int = -1) -> list[tuple[Entry, str]]:
-        """List the entries that are not on the chain, oldest first, each with its last refusal.
-
-        Args:
-            due: only those that are to be tried at this time.
-        """
+    def list_entries(self, after: int = 0) -> list[KeptEntry]:
+        """List the entries that have arrived after one, oldest first."""
         with self._transaction() as db:
             rows = db.execute(
-                "SELECT receipt, day, amount, reference, suggestion, why FROM entries "
-                "WHERE account = ?1 AND NOT is_done AND (?2 IS NULL OR retry_at <= ?2) "
-                "ORDER BY rowid LIMIT ?3",
-                (self._account, due, limit),
+                "SELECT number, why, receipt, day, amount, reference, suggestion, payout_id FROM entries "
+                "WHERE +account = ? AND number > ? ORDER BY number",
+                (self._account, after),
             ).fetchall()
         return [
-            (Entry(row[0], date.fromisoformat(row[1]), Decimal(row[2]), *row[3:5]), row[5]) for row in rows
+            KeptEntry(number, Entry(receipt, date.fromisoformat(day), Decimal(amount), *rest), why)
+            for number, why, receipt, day, amount, *rest in rows
         ]
 
-    def finish_entry(self, entry: Entry) -> None:
-        """Note that an entry needs nothing more from the connector."""
-        self._change_entry(entry, "is_done = 1, suggestion = 0, why = ''")
-
-    def put_off_entry(self, entry: Entry, why: str, retry_at: int) -> None:
-        """Note that the chain has refused an entry for now."""
-        self._change_entry(entry, "why = ?, retry_at = ?", why, retry_at)
-
-    def _change_entry(self, entry: Entry, change: str, *values: object) -> None:
+    def note_refusal(self, entry: Entry, why: str) -> None:
+        """Note why the ledger has refused an entry; empty: it has not."""
         with self._transaction() as db:
-            query = f"UPDATE entries SET {change} WHERE account = ? AND receipt = ? AND amount = ?"
-            db.execute(query, (*values, self._account, entry.receipt, str(entry.amount)))
+            query = "UPDATE entries SET why = ?1 WHERE (account, receipt, amount) = (?, ?, ?) AND why != ?1"
+            db.execute(query, (why, self._account, entry.receipt, str(entry.amount)))
+
+    def forget_old(self, settled: Iterable[Entry], now: int) -> None:
+        """Forget those of some entries that are old. The ledger has just said that it needs none of them."""
+        rows = [(self._account, one.receipt, str(one.amount), now - KEPT_SECONDS) for one in settled]
+        with self._transaction() as db:
+            db.executemany(
+                "DELETE FROM entries WHERE account = ? AND receipt = ? AND amount = ? AND time < ?", rows
+            )
 
     # --- announcements
 
@@ -190,72 +247,75 @@ class ConnectorBook:
 
     # --- pay-outs
 
-    def find_progress(self, number: int) -> Progress | None:
+    def find_progress(self, payout_id: str) -> Progress | None:
         """Return what is known of a pay-out."""
         with self._transaction() as db:
-            query = (
-                "SELECT claim, stage, code, ask_at, questions FROM payouts WHERE account = ? AND number = ?"
-            )
-            row = db.execute(query, (self._account, number)).fetchone()
+            query = "SELECT claim, stage, code, ask_at, questions FROM payouts WHERE account = ? AND id = ?"
+            row = db.execute(query, (self._account, payout_id)).fetchone()
         return None if row is None else Progress(row[0], Stage(row[1]), *row[2:])
 
-    def open_payout(self, number: int, stage: Stage) -> Progress:
+    def open_payout(self, payout_id: str, stage: Stage) -> Progress:
         """Return what is known of a pay-out, which begins at a stage with a random claim if nothing is."""
         with self._transaction() as db:
             db.execute(
-                "INSERT OR IGNORE INTO payouts (account, number, claim, stage) VALUES (?, ?, ?, ?)",
-                (self._account, number, secrets.token_bytes(CLAIM_BYTES), stage),
+                "INSERT OR IGNORE INTO payouts (account, id, claim, stage) VALUES (?, ?, ?, ?)",
+                (self._account, payout_id, secrets.token_bytes(NEW_CLAIM_BYTES), stage),
             )
-        progress = self.find_progress(number)
+        progress = self.find_progress(payout_id)
         assert progress is not None, "only this thread deletes pay-outs"
         return progress
 
-    def move_payout(self, number: int, old: Stage, new: Stage, ask_at: int) -> bool:
+    def move_payout(self, payout_id: str, old: Stage, new: Stage, ask_at: int) -> bool:
         """Change the stage of a pay-out; returns False if an answer has changed it meanwhile."""
         with self._transaction() as db:
-            query = "UPDATE payouts SET stage = ?, ask_at = ? WHERE account = ? AND number = ? AND stage = ?"
-            return bool(db.execute(query, (new, ask_at, self._account, number, old)).rowcount)
+            query = "UPDATE payouts SET stage = ?, ask_at = ? WHERE account = ? AND id = ? AND stage = ?"
+            return bool(db.execute(query, (new, ask_at, self._account, payout_id, old)).rowcount)
 
-    def note_question(self, number: int, ask_at: int) -> None:
+    def note_question(self, payout_id: str, ask_at: int) -> None:
         """Count a question about a pay-out, and set the time of the next."""
         with self._transaction() as db:
-            query = (
-                "UPDATE payouts SET ask_at = ?, questions = questions + 1 WHERE account = ? AND number = ?"
-            )
-            db.execute(query, (ask_at, self._account, number))
+            query = "UPDATE payouts SET ask_at = ?, questions = questions + 1 WHERE account = ? AND id = ?"
+            db.execute(query, (ask_at, self._account, payout_id))
 
-    def save_outcome(self, number: int, outcome: Outcome, now: int) -> None:
+    def save_outcome(self, payout_id: str, outcome: Outcome, now: int) -> None:
         """Keep what the provider has said about a pay-out, and its debit if it was paid."""
         with self._transaction() as db:
             for stage in _REPLACES[outcome.status]:
                 db.execute(
-                    "UPDATE payouts SET stage = ?, code = ? WHERE account = ? AND number = ? AND stage = ?",
-                    (outcome.status, outcome.code, self._account, number, stage),
+                    "UPDATE payouts SET stage = ?, code = ? WHERE account = ? AND id = ? AND stage = ?",
+                    (outcome.status, outcome.code, self._account, payout_id, stage),
                 )
             if outcome.entry is not None:
                 self._add_entry(db, outcome.entry, now)
 
-    def keep_payouts(self, numbers: Collection[int]) -> None:
+    def keep_payouts(self, ids: Collection[str]) -> None:
         """Forget all pay-outs but some. The secret paths stay, since a result may still come."""
         with self._transaction() as db:
-            kept = db.execute("SELECT number FROM payouts WHERE account = ?", (self._account,)).fetchall()
-            gone = [(self._account, number) for (number,) in kept if number not in numbers]
-            db.executemany("DELETE FROM payouts WHERE account = ? AND number = ?", gone)
+            kept = db.execute("SELECT id FROM payouts WHERE account = ?", (self._account,)).fetchall()
+            gone = [(self._account, payout_id) for (payout_id,) in kept if payout_id not in ids]
+            db.executemany("DELETE FROM payouts WHERE account = ? AND id = ?", gone)
 
     def make_path(self, purpose: Purpose, payout: Payout, now: int) -> str:
         """Save and return a fresh secret path for the result of one request."""
         path = secrets.token_hex(16)
         with self._transaction() as db:
             row = (path, self._account, purpose, payout.number, payout.reference, str(payout.amount), now)
-            db.execute("INSERT INTO paths VALUES (?, ?, ?, ?, ?, ?, ?)", row)
+            checks = (payout.id, payout.requested, payout.phone_ending)
+            db.execute("INSERT INTO paths VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)", (*row, *checks))
         return path
 
     def find_path(self, path: str) -> tuple[Purpose, Payout] | None:
         """Return what a secret path was made for."""
         with self._transaction() as db:
-            query = "SELECT purpose, number, reference, amount FROM paths WHERE path = ? AND account = ?"
+            query = (
+                "SELECT purpose, payout_id, number, reference, amount, requested, phone_ending FROM paths "
+                "WHERE path = ? AND account = ?"
+            )
             row = db.execute(query, (path, self._account)).fetchone()
-        return None if row is None else (Purpose(row[0]), Payout(row[1], row[2], Decimal(row[3])))
+        if row is None:
+            return None
+        purpose, payout_id, number, reference, amount, *checks = row
+        return Purpose(purpose), Payout(payout_id, number, reference, Decimal(amount), *checks)
 
 
 @contextmanager
@@ -265,7 +325,7 @@ def open_books(
     """Open the state of some accounts of a chain.
 
     Args:
-        is_shared: only to look at it, so a connector may be running.
+        is_shared: a connector may be running.
 
     Raises:
         OperationError: connector.running, connector.disk, connector.damaged.
@@ -278,7 +338,9 @@ def open_books(
                 if not is_shared:
                     stack.enter_context(lock_folder(folder, _already_running(folder)))
             db = stack.enter_context(closing(sqlite3.connect(path, check_same_thread=False)))
-            db.executescript(_SCHEMA)
+            db.execute("PRAGMA synchronous = EXTRA")
+            if db.execute("PRAGMA user_version").fetchone() == (0,):
+                _migrate(db, chain)
             yield {account: ConnectorBook(db, lock, account) for account in accounts}
     except sqlite3.Error as failure:
         raise OperationError(
@@ -287,6 +349,15 @@ def open_books(
             SENTENCE_ABOUT(subject=str(path), text=str(failure)),
             _("check the disk, and remove the file if it is damaged; nothing is paid or credited twice"),
         ) from failure
+
+
+def _migrate(db: sqlite3.Connection, chain: bytes) -> None:
+    """Bring a file to version 1 in one transaction, unless another process has just done so."""
+    with db:
+        db.execute("BEGIN IMMEDIATE")
+        if db.execute("PRAGMA user_version").fetchone() == (0,):
+            for statement in (_SCHEMA + _TO_VERSION_1.format(prefix=compute_former_prefix(chain))).split(";"):
+                db.execute(statement)
 
 
 def _already_running(folder: Path) -> OperationError:

@@ -8,6 +8,7 @@ from decimal import Decimal
 from enum import StrEnum
 from typing import Any, NamedTuple
 
+from node.backoffice.connectors.pauses import Cause
 from node.common.i18n.message import Message
 from protocol.codec import Value
 
@@ -15,15 +16,15 @@ from protocol.codec import Value
 class ProviderError(Exception):
     """The provider is unreachable, or its answer cannot be trusted, and the request has had no effect.
 
-    The frame shows the reason in `coopd bank status` and tries again later.
+    The service counts as unavailable: the frame shows the reason, and tries again after a pause.
 
     Attributes:
         why: One sentence, without a secret, a name or a phone number.
     """
 
-    def __init__(self, why: Message) -> None:
+    def __init__(self, why: Message, cause: Cause = "failing") -> None:
         super().__init__(why)
-        self.why = why
+        self.why, self.cause = why, cause
 
 
 class Link(NamedTuple):
@@ -50,6 +51,7 @@ class Entry(NamedTuple):
         amount: below 0 for money out.
         reference: the payment reference that it carries; empty if it has none, or several.
         suggestion: a bare number that the payer has typed, which may be a member's; 0: none.
+        payout_id: of the pay-out whose debit it is.
     """
 
     receipt: str
@@ -57,6 +59,7 @@ class Entry(NamedTuple):
     amount: Decimal
     reference: str = ""
     suggestion: int = 0
+    payout_id: str = ""
 
 
 class Poll(NamedTuple):
@@ -68,12 +71,16 @@ class Poll(NamedTuple):
         calls: signed with the connector's key once every entry so far is on the chain. They are dropped if
             that is not so in this round, so each poll must offer them again.
         warnings: shown by `coopd bank status` until the next poll.
+        failure: why it ended early. Its entries count all the same, and its cursor is as far as is certain.
+        has_more: the next poll should follow at once.
     """
 
     entries: Sequence[Entry]
     cursor: str
     calls: Sequence[Value] = ()
     warnings: Sequence[Message] = ()
+    failure: Message | None = None
+    has_more: bool = False
 
 
 class Connector(ABC):
@@ -107,11 +114,21 @@ class Connector(ABC):
 
 
 class Payout(NamedTuple):
-    """A pay-out as the provider needs it. Its `destination` is empty where it is only asked about."""
+    """A pay-out as the provider needs it.
 
+    Args:
+        id: the provider refuses a second request under it.
+        requested: when its member asked for it. No payment before that can be its own.
+        phone_ending: the last digits of its destination, as far as they are known.
+        destination: empty where it is only asked about.
+    """
+
+    id: str
     number: int
     reference: str
     amount: Decimal
+    requested: int = 0
+    phone_ending: str = ""
     destination: str = ""
 
 
@@ -134,11 +151,15 @@ class Status(StrEnum):
 
 
 class Outcome(NamedTuple):
-    """The status of a pay-out, with the provider's code for it, and its debit if it was paid."""
+    """The status of a pay-out, with the provider's code for it, and its debit if it was paid.
+
+    A `cause` says that the service is unavailable, so that other pay-outs would fare no better.
+    """
 
     status: Status
     code: str = ""
     entry: Entry | None = None
+    cause: Cause | None = None
 
 
 class Purpose(StrEnum):
@@ -214,7 +235,7 @@ class PayingConnector(Connector):
         """Request a pay-out; returns accepted, refused or unknown.
 
         Raises:
-            ProviderError: only if the request has certainly not been processed, since it will be repeated.
+            ProviderError: only if the provider has not taken the request, since it will be repeated.
         """
 
     @abstractmethod

@@ -16,6 +16,7 @@ import msgspec
 
 from node.backoffice.connectors.database import ConnectorBook
 from node.backoffice.connectors.interface import Callback, PayingConnector, Purpose
+from node.backoffice.connectors.payouts import record_outcome
 from node.common.errors import OperationError
 from node.common.i18n.message import _
 from node.common.i18n.shared_messages import SENTENCE_ABOUT
@@ -32,6 +33,7 @@ class Inbox:
     Args:
         standing_path: the secret under which the provider announces payments.
         on_announcement: asks for a poll.
+        on_result: says that the next pay-out need not wait any longer.
     """
 
     def __init__(
@@ -40,9 +42,10 @@ class Inbox:
         book: ConnectorBook,
         standing_path: str,
         on_announcement: Callable[[], None],
+        on_result: Callable[[], None],
     ) -> None:
         self._connector, self._book, self._standing_path = connector, book, standing_path
-        self._on_announcement = on_announcement
+        self._on_announcement, self._on_result = on_announcement, on_result
 
     def receive(self, url_path: str, body: bytes) -> dict[str, str] | None:
         """Keep what a callback says, and return its answer; None if it has come to no secret path."""
@@ -57,7 +60,8 @@ class Inbox:
             return None
         reply, now = self._connector.on_callback(request), int(time.time())
         if reply.outcome is not None and request.payout is not None:
-            self._book.save_outcome(request.payout.number, reply.outcome, now)
+            record_outcome(self._book, request.payout, reply.outcome, now)
+            self._on_result()
         if reply.announcement is not None:
             self._book.announce(reply.announcement, now)
         if reply.wants_poll:

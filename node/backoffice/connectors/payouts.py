@@ -4,17 +4,31 @@
 2. If the chain shows its own claim, it saves a secret path and the stage `sending`. Only then does the
    request leave.
 3. Whatever is not a definite answer is `unknown`. The provider is then asked, and nothing is sent again.
+
+The next pay-out waits for the result of the last, so a failure of the service affects only one of them.
 """
 
+from collections.abc import Iterator
+from contextlib import contextmanager
 from typing import Final
 
-from node.backoffice.connectors.chain import Chain, to_decimal
-from node.backoffice.connectors.database import ConnectorBook, Progress, Stage
-from node.backoffice.connectors.interface import PayingConnector, Payout, ProviderError, Purpose
+from node.backoffice.connectors.chain import Chain, describe_refusal, to_decimal
+from node.backoffice.connectors.database import ConnectorBook, Progress, Service, Stage
+from node.backoffice.connectors.interface import (
+    Outcome,
+    PayingConnector,
+    Payout,
+    ProviderError,
+    Purpose,
+    Status,
+)
+from node.backoffice.connectors.pauses import PAUSES, Cause
 from node.backoffice.connectors.work import ConnectorPayout, ConnectorWork
+from node.client.errors import Refused
 from node.client.json_values import to_hex
 from node.common.i18n.message import _
 from node.common.log import get_logger
+from node.common.outages import Outage, add_failure
 from protocol.contracts.bank.connector_payouts import report_payout
 from protocol.contracts.bank.connector_records import PayoutReport
 from protocol.contracts.bank.references import format_reference
@@ -23,65 +37,111 @@ RESULT_SECONDS: Final = 120
 """A pay-out without a result after so long is unknown."""
 ASK_SECONDS: Final = (60, 5 * 60, 15 * 60, 3_600)
 """The delays between questions about a pay-out. The last one repeats."""
+REFUSED_SECONDS: Final = 60
+"""After so long, a pay-out that the chain has refused is tried again."""
 
 
 class PayoutSender:
-    """Takes each pay-out of a linked account one step further."""
+    """Takes each pay-out of a linked account one step further.
+
+    Attributes:
+        awaits_result: the next pay-out is held up by nothing but the result of the last.
+    """
 
     def __init__(self, connector: PayingConnector, book: ConnectorBook, chain: Chain) -> None:
         self._connector, self._book, self._chain = connector, book, chain
+        self._refused: dict[int, tuple[int, str]] = {}
+        self.awaits_result = False
 
-    def advance(self, work: ConnectorWork, one: ConnectorPayout, now: int) -> None:
-        """Do what is due for a pay-out.
+    def advance(self, work: ConnectorWork, now: int) -> dict[str, str]:
+        """Do what is due; returns what holds up single pay-outs, by their numbers."""
+        book, listed = self._book, {one.payout for one in work.payouts}
+        book.keep_payouts({one.id for one in work.payouts})
+        self._refused = {n: one for n, one in self._refused.items() if n in listed and now < one[0]}
+        queue, is_in_flight = list[ConnectorPayout](), False
+        for one in work.payouts:
+            progress = None if one.state == "ready" else book.open_payout(one.id, Stage.UNKNOWN)
+            if one.payout in self._refused:
+                continue
+            with self._noting_refusal(one, now):
+                if progress is not None and not _is_unsent(one, progress):
+                    is_in_flight |= self._follow(work, one, progress, now)
+                elif one.phone:
+                    queue.append(one)
+                else:
+                    why = _("this node's member directory does not have its destination.")
+                    self._refused[one.payout] = (now, str(why))
+        while queue and not is_in_flight and not book.is_paused(Service.PAYOUTS, now):
+            one = queue.pop(0)
+            with self._noting_refusal(one, now):
+                is_in_flight = self._send(work, one, now)
+        self.awaits_result = is_in_flight and bool(queue)
+        if not (queue or is_in_flight or book.is_paused(Service.PAYOUTS, now)):
+            book.put_outage(Service.PAYOUTS, None)
+        if all(one.state == "ready" for one in work.payouts):
+            book.put_outage(Service.STATUS, None)
+        return {f"P{number}": why for number, (__, why) in self._refused.items()}
 
-        Raises:
-            ProviderError, Refused: it stays as it is, and is tried again.
-        """
-        payout = Payout(
-            one.payout, format_reference("P", one.payout), to_decimal(one.amount, work), one.phone
-        )
-        if one.state == "ready":
-            self._claim_and_send(work.account, payout, now)
-            return
-        progress = self._book.open_payout(payout.number, Stage.UNKNOWN)
-        is_own = to_hex(progress.claim) == one.claim
-        if progress.stage is Stage.CLAIMED and is_own and one.phone:
-            self._send(payout, now)
-        elif progress.stage is Stage.REFUSED:
+    @contextmanager
+    def _noting_refusal(self, one: ConnectorPayout, now: int) -> Iterator[None]:
+        try:
+            yield
+        except Refused as refusal:
+            self._refused[one.payout] = (now + REFUSED_SECONDS, describe_refusal(refusal))
+
+    def _send(self, work: ConnectorWork, one: ConnectorPayout, now: int) -> bool:
+        """Claim and send a pay-out; returns whether a request has left."""
+        book, payout, has_begun = self._book, _describe(work, one), False
+        try:
+            self._connector.connect()
+            if one.state == "ready":
+                claim = book.open_payout(one.id, Stage.CLAIMED).claim
+                self._chain.run(report_payout.instruction(work.account, one.payout, PayoutReport.SENT, claim))
+            path = book.make_path(Purpose.SEND, payout, now)
+            has_begun = book.move_payout(one.id, Stage.CLAIMED, Stage.SENDING, now + RESULT_SECONDS)
+            if not has_begun:
+                return False
+            outcome = self._connector.send(payout, path)
+        except ProviderError as error:
+            _pause(book, error.cause, error.why, now)
+            if has_begun:
+                book.move_payout(one.id, Stage.SENDING, Stage.CLAIMED, 0)
+            return False
+        record_outcome(book, payout, outcome, now)
+        return True
+
+    def _follow(self, work: ConnectorWork, one: ConnectorPayout, progress: Progress, now: int) -> bool:
+        """Report on a pay-out that has been sent, and ask about it; returns whether its result is awaited."""
+        payout, is_own = _describe(work, one)._replace(destination=""), to_hex(progress.claim) == one.claim
+        if progress.stage is Stage.REFUSED:
             self._report(work.account, payout, PayoutReport.FAILED)
+        elif progress.stage is Stage.ACCEPTED and now < progress.ask_at:
+            return True
         elif progress.stage is not Stage.PAID and _is_in_doubt(progress, is_own, now - one.changed):
+            if progress.stage is Stage.ACCEPTED:
+                record_outcome(self._book, payout, Outcome(Status.UNKNOWN), now)
             if one.state == "sent":
                 self._report(work.account, payout, PayoutReport.UNKNOWN)
-            if progress.stage is Stage.SENDING or not progress.questions or now >= progress.ask_at:
-                self._ask(payout._replace(destination=""), progress, now)
-
-    def _claim_and_send(self, account: int, payout: Payout, now: int) -> None:
-        if not payout.destination:
-            raise ProviderError(_("this node's member directory does not have its destination."))
-        self._connector.connect()
-        claim = self._book.open_payout(payout.number, Stage.CLAIMED).claim
-        self._chain.run(report_payout.instruction(account, payout.number, PayoutReport.SENT, claim))
-        self._send(payout, now)
-
-    def _send(self, payout: Payout, now: int) -> None:
-        book = self._book
-        self._connector.connect()
-        path = book.make_path(Purpose.SEND, payout, now)
-        if not book.move_payout(payout.number, Stage.CLAIMED, Stage.SENDING, 0):
-            return
-        try:
-            outcome = self._connector.send(payout, path)
-        except ProviderError:
-            book.move_payout(payout.number, Stage.SENDING, Stage.CLAIMED, 0)
-            raise
-        book.save_outcome(payout.number, outcome, now)
-        get_logger("bank").info("payout_sent", payout=payout.number, answer=outcome.status, code=outcome.code)
+            if not progress.questions or now >= progress.ask_at:
+                self._ask(payout, progress, now)
+        return False
 
     def _ask(self, payout: Payout, progress: Progress, now: int) -> None:
-        book = self._book
-        book.move_payout(payout.number, progress.stage, Stage.UNKNOWN, 0)
-        book.note_question(payout.number, now + ASK_SECONDS[min(progress.questions, len(ASK_SECONDS) - 1)])
-        self._connector.ask(payout, book.make_path(Purpose.ASK, payout, now))
+        book, outage = self._book, self._book.find_outage(Service.PAYOUTS)
+        if progress.stage is not Stage.UNKNOWN:
+            book.move_payout(payout.id, progress.stage, Stage.UNKNOWN, 0)
+        is_locked_out = outage is not None and outage.cause == "credentials" and now < outage.paused_until
+        if is_locked_out or book.is_paused(Service.STATUS, now):
+            return
+        book.note_question(payout.id, now + ASK_SECONDS[min(progress.questions, len(ASK_SECONDS) - 1)])
+        try:
+            self._connector.ask(payout, book.make_path(Purpose.ASK, payout, now))
+        except ProviderError as error:
+            book.put_outage(
+                Service.STATUS, add_failure(book.find_outage(Service.STATUS), str(error.why), now)
+            )
+        else:
+            book.put_outage(Service.STATUS, None)
 
     def _report(self, account: int, payout: Payout, report: int) -> None:
         self._chain.run(report_payout.instruction(account, payout.number, report, b""))
@@ -90,7 +150,46 @@ class PayoutSender:
         )
 
 
+def record_outcome(book: ConnectorBook, payout: Payout, outcome: Outcome, now: int) -> None:
+    """Keep what a provider has said about a pay-out, and what that says about the provider.
+
+    The pause is saved first, so whoever sees the result also sees the pause. Listeners call this too.
+    """
+    progress = book.find_progress(payout.id)
+    is_news = progress is not None and progress.is_changed_by(outcome.status)
+    cause = outcome.cause or ("failing" if outcome.status is Status.UNKNOWN else None)
+    if cause is not None and (is_news or cause == "credentials"):
+        why = PAUSES[cause].text
+        _pause(book, cause, f"{why} ({outcome.code})" if outcome.code else why, now)
+    elif is_news and outcome.status is Status.PAID and not _must_last(book.find_outage(Service.PAYOUTS), now):
+        book.put_outage(Service.PAYOUTS, None)
+    book.save_outcome(payout.id, outcome, now)
+    get_logger("bank").info("payout_answered", payout=payout.number, answer=outcome.status, code=outcome.code)
+
+
+def _must_last(outage: Outage | None, now: int) -> bool:
+    """Return whether a pause outlasts the news that an earlier pay-out was paid."""
+    return outage is not None and now < outage.paused_until and outage.cause not in ("busy", "failing")
+
+
+def _pause(book: ConnectorBook, cause: Cause, why: str, now: int) -> None:
+    before = book.find_outage(Service.PAYOUTS)
+    book.put_outage(
+        Service.PAYOUTS, add_failure(before, str(why), now, PAUSES[cause].shortest_seconds, cause)
+    )
+
+
+def _describe(work: ConnectorWork, one: ConnectorPayout) -> Payout:
+    reference, amount = format_reference("P", one.payout), to_decimal(one.amount, work)
+    return Payout(one.id, one.payout, reference, amount, one.requested, one.phone_ending, one.phone)
+
+
+def _is_unsent(one: ConnectorPayout, progress: Progress) -> bool:
+    """Return whether this connector has claimed a pay-out, and the provider has not taken a request yet."""
+    return progress.stage is Stage.CLAIMED and to_hex(progress.claim) == one.claim and bool(one.phone)
+
+
 def _is_in_doubt(progress: Progress, is_own: bool, seconds_since_change: int) -> bool:
     """Return whether to stop waiting for a result. Another connector gets time to receive its own."""
-    has_no_answer = is_own and progress.stage in (Stage.SENDING, Stage.UNKNOWN)
+    has_no_answer = is_own and progress.stage is not Stage.CLAIMED
     return has_no_answer or progress.questions > 0 or seconds_since_change >= RESULT_SECONDS

@@ -8,45 +8,37 @@ import threading
 import time
 from collections.abc import Iterator
 from contextlib import contextmanager
-from datetime import date
 from typing import Final
 
 import msgspec
 
 from node.backoffice.connectors.chain import Chain, describe_refusal, to_decimal
-from node.backoffice.connectors.database import ConnectorBook
-from node.backoffice.connectors.interface import Connector, Entry, PayingConnector, Prompt, ProviderError
+from node.backoffice.connectors.database import ConnectorBook, Service
+from node.backoffice.connectors.interface import Connector, PayingConnector, Poll, Prompt, ProviderError
 from node.backoffice.connectors.payouts import PayoutSender
+from node.backoffice.connectors.posting import EntryPoster
 from node.backoffice.connectors.work import ConnectorWork
 from node.client.errors import Refused
-from node.common.i18n.message import _
+from node.common.failure import Failure
 from node.common.log import get_logger
-from protocol.codec import Value
-from protocol.contracts.bank.connectors import post_confirmed
-from protocol.contracts.bank.keys import key_by_receipt
-from protocol.contracts.bank.records import Row, Target, TargetKind
-from protocol.contracts.bank.references import parse_reference
+from node.common.outages import Outage, add_failure
+from node.common.service_health import Failing
 from protocol.crypto import SecretKey
-from protocol.params import AMOUNT_MAX
 
-RETRY_SECONDS: Final = 60
-"""After so long, what the chain or the provider has refused is tried again."""
-ENTRIES_A_ROUND: Final = 50
-"""So that a backlog of entries holds up no pay-out or prompt."""
-_EPOCH: Final = date(1970, 1, 1)
-_KNOWN: Final = "bank.entry_known"
+_POLL_PAUSES_MAX: Final = 1
+"""The pause between failing polls grows so many times, since a poll harms nothing and members wait for it."""
 
 
-class Health(msgspec.Struct):
+class LastRound(msgspec.Struct):
     """When the provider last answered a poll, and what is wrong by what it concerns."""
 
     polled: int = 0
     warnings: dict[str, str] = {}
 
 
-def load_health(book: ConnectorBook) -> Health:
+def load_last_round(book: ConnectorBook) -> LastRound:
     """Return what a runner has last noted about itself."""
-    return msgspec.json.decode(book.get_note("health") or "{}", type=Health)
+    return msgspec.json.decode(book.get_note("health") or "{}", type=LastRound)
 
 
 def compute_standing_path(key: SecretKey, name: str) -> str:
@@ -59,6 +51,7 @@ class Runner:
 
     Attributes:
         wants_poll: set by a callback, so that the next round polls.
+        has_result: set by a callback about a pay-out.
     """
 
     def __init__(
@@ -66,11 +59,17 @@ class Runner:
     ) -> None:
         self._name, self._connector, self._book, self._chain = name, connector, book, chain
         self._standing_path = standing_path
-        self._paying = connector if isinstance(connector, PayingConnector) else None
-        self._health = Health(load_health(book).polled)
-        self._poll_at = 0
-        self._retry_at: dict[int, int] = {}
-        self.wants_poll = threading.Event()
+        paying = connector if isinstance(connector, PayingConnector) else None
+        self._prompting = paying if paying is not None and paying.prompts else None
+        self._sender = PayoutSender(paying, book, chain) if paying is not None and paying.pays else None
+        self._poster = EntryPoster(name, book, chain)
+        self._polled, self._poll_at = load_last_round(book).polled, 0
+        self._warnings: dict[str, str] = {}
+        self._logged: dict[str, str] = {}
+        self._unreached: Outage | None = None
+        self.wants_poll, self.has_result = threading.Event(), threading.Event()
+        for service in () if self._sender else (Service.PAYOUTS, Service.STATUS):
+            book.put_outage(service, None)
 
     def run_round(self) -> bool:
         """Do what is due; returns whether more entries wait.
@@ -78,82 +77,89 @@ class Runner:
         Raises:
             Failure: the gateway does not answer, or this key is not the account's connector.
         """
-        paying, now = self._paying, int(time.time())
-        work = self._chain.fetch_work(self._name, takes_prompts=paying is not None and paying.prompts)
-        if paying is not None:
-            self._send_prompts(paying, work)
-        if paying is not None and paying.pays:
-            self._advance_payouts(paying, work, now)
-        calls = self._poll(now) if self.wants_poll.is_set() or now >= self._poll_at else ()
-        due = self._book.list_waiting(now, ENTRIES_A_ROUND)
-        for entry, __ in due:
-            self._post(work, entry, now)
-        if calls and not self._book.list_waiting(limit=1):
+        now = int(time.time())
+        try:
+            is_busy = self._work(now)
+        except Failure as failure:
+            self._unreached = add_failure(self._unreached, str(failure.what), now)
+            raise
+        self._unreached = None
+        return is_busy
+
+    def await_result(self, seconds: float) -> bool:
+        """Wait for a result that holds up the next pay-out; returns whether there is one now."""
+        return self._sender is not None and self._sender.awaits_result and self.has_result.wait(seconds)
+
+    def find_failure(self) -> Failing | None:
+        """Return the oldest outage of the gateway or the provider."""
+        outages = [*filter(None, [self._unreached]), *self._book.list_outages().values()]
+        oldest = min(outages, key=lambda one: one.since, default=None)
+        return None if oldest is None else Failing(self._name, oldest.since, oldest.why)
+
+    def _work(self, now: int) -> bool:
+        book, pause = self._book, self._book.find_outage(Service.PAYOUTS)
+        self.has_result.clear()
+        work = self._chain.fetch_work(
+            self._name,
+            takesPrompts=self._prompting is not None,
+            pause=pause.cause if pause else "none",
+            pausedSince=pause.since if pause else 0,
+        )
+        if self._prompting is not None:
+            self._send_prompts(self._prompting, work)
+        held_up = {} if self._sender is None else self._sender.advance(work, now)
+        is_due = now >= self._poll_at and not (self._poll_at and book.is_paused(Service.POLL, now))
+        poll = self._poll(work, now) if is_due or self.wants_poll.is_set() else Poll((), "")
+        is_busy = self._poster.advance(work, now)
+        if poll.calls and not is_busy and not self._poster.refused:
             with self._watch("calls"):
-                self._chain.run(*calls)
-        self._book.put_note("health", msgspec.json.encode(self._health).decode())
-        return len(due) == ENTRIES_A_ROUND
+                self._chain.run(*poll.calls)
+        self._note_round({subject: why for subject, why in (self._warnings | held_up).items() if why})
+        return is_busy or poll.has_more
+
+    def _note_round(self, warnings: dict[str, str]) -> None:
+        """Save the warnings for `coopd bank status`, and log what is new of them and of the outages."""
+        self._book.put_note("health", msgspec.json.encode(LastRound(self._polled, warnings)).decode())
+        wrong = warnings | {service.value: one.why for service, one in self._book.list_outages().items()}
+        for subject, why in wrong.items() - self._logged.items():
+            get_logger("bank").warning("connector_held_up", account=self._name, subject=subject, why=why)
+        self._logged = wrong
 
     @contextmanager
     def _watch(self, subject: str) -> Iterator[None]:
         """Turn a refusal into a warning that lasts until the same step succeeds."""
+        self._warnings[subject] = ""
         try:
             yield
         except ProviderError as error:
-            self._warn(subject, str(error.why))
+            self._warnings[subject] = str(error.why)
         except Refused as refusal:
-            self._warn(subject, describe_refusal(refusal))
-        else:
-            self._warn(subject, "")
+            self._warnings[subject] = describe_refusal(refusal)
 
-    def _warn(self, subject: str, why: str) -> None:
-        if not why:
-            self._health.warnings.pop(subject, None)
-        elif self._health.warnings.get(subject) != why:
-            self._health.warnings[subject] = why
-            get_logger("bank").warning("connector_held_up", account=self._name, subject=subject, why=why)
-
-    def _poll(self, now: int) -> tuple[Value, ...]:
+    def _poll(self, work: ConnectorWork, now: int) -> Poll:
+        book, cursor = self._book, self._book.get_note("cursor")
         self.wants_poll.clear()
         self._poll_at = now + self._connector.poll_seconds
-        calls: tuple[Value, ...] = ()
-        with self._watch("poll"):
-            poll = self._connector.poll(self._book.get_note("cursor"))
-            self._book.save_poll(poll.entries, poll.cursor, now)
-            self._health.polled = now
-            self._warn("provider", " ".join(poll.warnings))
-            calls = tuple(poll.calls)
-        return calls
-
-    def _post(self, work: ConnectorWork, entry: Entry, now: int) -> None:
-        day, minor = (entry.day - _EPOCH).days, entry.amount.scaleb(work.decimals)
-        why = ""
-        if abs(minor) > AMOUNT_MAX or minor != int(minor):
-            why = str(_("The books' currency cannot express its amount."))
-        elif minor and day > work.start_day:
-            row = Row(key_by_receipt(entry.receipt, int(minor)), day, int(minor), _find_target(work, entry))
-            try:
-                self._chain.run(post_confirmed.instruction(work.account, row))
-                get_logger("bank").info("entry_reported", account=self._name, receipt=entry.receipt)
-            except Refused as refusal:
-                why = "" if refusal.slug == _KNOWN else describe_refusal(refusal)
-        if why:
-            self._book.put_off_entry(entry, why, now + RETRY_SECONDS)
+        try:
+            poll = self._connector.poll(cursor)
+        except ProviderError as error:
+            poll = Poll((), cursor, failure=error.why)
+        # A typed number that is no member's may be an ID number, so it is not kept.
+        entries = [
+            one._replace(suggestion=0) if one.suggestion > work.members else one for one in poll.entries
+        ]
+        book.save_poll(entries, poll.cursor, now)
+        self._warnings["provider"] = " ".join(poll.warnings)
+        if poll.failure is None:
+            self._polled, self._poll_at = now, now if poll.has_more else self._poll_at
+            book.put_outage(Service.POLL, None)
         else:
-            self._book.finish_entry(entry)
-
-    def _advance_payouts(self, paying: PayingConnector, work: ConnectorWork, now: int) -> None:
-        sender, listed = PayoutSender(paying, self._book, self._chain), {one.payout for one in work.payouts}
-        self._book.keep_payouts(listed)
-        for number in [number for number in self._retry_at if number not in listed]:
-            del self._retry_at[number]
-            self._warn(f"P{number}", "")
-        for one in work.payouts:
-            if now >= self._retry_at.get(one.payout, 0):
-                self._retry_at[one.payout] = now + RETRY_SECONDS
-                with self._watch(f"P{one.payout}"):
-                    sender.advance(work, one, now)
-                    del self._retry_at[one.payout]
+            before = book.find_outage(Service.POLL) or Outage(now)
+            pauses = min(before.pauses, _POLL_PAUSES_MAX) if poll.cursor == cursor else 0
+            book.put_outage(
+                Service.POLL, add_failure(Outage(before.since, "", pauses), str(poll.failure), now)
+            )
+        return poll
 
     def _send_prompts(self, paying: PayingConnector, work: ConnectorWork) -> None:
         for one in work.prompts:
@@ -161,11 +167,3 @@ class Runner:
                 paying.prompt(
                     Prompt(one.phone, to_decimal(one.amount, work), one.reference), self._standing_path
                 )
-
-
-def _find_target(work: ConnectorWork, entry: Entry) -> Target:
-    """Return what an entry's reference names. A number that is no member's must not reach the chain."""
-    reference = parse_reference(entry.reference)
-    if reference is not None and (reference.letter == "P") == (entry.amount < 0) and reference.letter != "B":
-        return reference.target
-    return Target(TargetKind.SUSPENSE, entry.suggestion if entry.suggestion <= work.members else 0)

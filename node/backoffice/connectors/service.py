@@ -1,23 +1,28 @@
 """All connectors of one bank.toml: open them, run their rounds, and say how they are."""
 
 import time
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from contextlib import ExitStack, closing, contextmanager
 from typing import NamedTuple
 
 from node.backoffice.connectors.chain import Chain
+from node.backoffice.connectors.comparison import Comparison, Finding, compare
 from node.backoffice.connectors.database import ConnectorBook, open_books
 from node.backoffice.connectors.interface import Announcement, Connector, Entry, Link, PayingConnector
 from node.backoffice.connectors.listener import Inbox, listen
-from node.backoffice.connectors.runner import Runner, compute_standing_path, load_health
-from node.backoffice.connectors.settings import STATE_FOLDER, BankSettings
-from node.backoffice.connectors.work import ConnectorPayout, ConnectorWork
+from node.backoffice.connectors.runner import Runner, compute_standing_path, load_last_round
+from node.backoffice.connectors.settings import BankSettings
+from node.backoffice.connectors.work import ConnectorPayout, ConnectorWork, EntryQuestion
+from node.client.json_values import to_hex
+from node.common.errors import disk_errors
 from node.common.failure import Failure, slug_of
+from node.common.i18n.message import _
+from node.common.outages import end_pause
+from node.common.service_health import CONNECTOR_FAILING_SECONDS, CONNECTOR_FOLDER, Health, save_health
+from protocol.contracts.bank.keys import key_by_receipt
 from protocol.crypto import SecretKey
 
 NOT_APPOINTED = "connector.not_appointed"
-SILENT_SECONDS = 10 * 60
-"""A connector that has not polled for so long is reported as not working."""
 
 
 @contextmanager
@@ -40,15 +45,37 @@ def open_runners(settings: BankSettings, chain: Chain, key: SecretKey) -> Iterat
         OperationError: those of `open_books` and `listen`.
     """
     with ExitStack() as stack:
-        books = stack.enter_context(open_books(settings.home / STATE_FOLDER, chain.hash, settings.accounts))
+        books = stack.enter_context(
+            open_books(settings.home / CONNECTOR_FOLDER, chain.hash, settings.accounts)
+        )
         runners = {}
         for name, connector in stack.enter_context(open_connectors(settings, chain)).items():
             path = compute_standing_path(key, name)
-            runners[name] = Runner(name, connector, books[name], chain, path)
+            runners[name] = runner = Runner(name, connector, books[name], chain, path)
             if isinstance(connector, PayingConnector):
-                inbox = Inbox(connector, books[name], path, runners[name].wants_poll.set)
+                inbox = Inbox(connector, books[name], path, runner.wants_poll.set, runner.has_result.set)
                 stack.enter_context(listen(connector.listen, inbox))
         yield runners
+
+
+def report_health(settings: BankSettings, runners: Mapping[str, Runner]) -> None:
+    """Tell the node in the same data directory that the connectors run, and which of them fail.
+
+    Raises:
+        OperationError: connector.disk.
+    """
+    failing = tuple(filter(None, [runner.find_failure() for runner in runners.values()]))
+    with disk_errors("connector.disk", _("open the connector's directory")):
+        save_health(settings.home / CONNECTOR_FOLDER, Health(int(time.time()), failing))
+
+
+def end_pauses(settings: BankSettings, chain: Chain) -> int:
+    """Let every service that has failed be tried at once; returns how many that is."""
+    with open_books(settings.home / CONNECTOR_FOLDER, chain.hash, settings.accounts, is_shared=True) as books:
+        outages = [(book, *one) for book in books.values() for one in book.list_outages().items()]
+        for book, service, outage in outages:
+            book.put_outage(service, end_pause(outage))
+    return len(outages)
 
 
 class AccountStatus(NamedTuple):
@@ -57,7 +84,8 @@ class AccountStatus(NamedTuple):
     Args:
         work: None if this key is not its connector.
         polled: when the provider last answered a poll; 0: never.
-        refused: the confirmed entries that the chain has refused so far, with the reason.
+        refused: the confirmed entries that the ledger lacks, each with its last refusal, if any.
+        differences: the entries that the ledger has otherwise than the provider.
         unknown: the pay-outs whose outcome is unknown.
     """
 
@@ -67,14 +95,15 @@ class AccountStatus(NamedTuple):
     is_silent: bool
     warnings: dict[str, str]
     refused: list[tuple[Entry, str]]
+    differences: list[Comparison]
     unconfirmed: list[tuple[Announcement, int]]
     unknown: list[ConnectorPayout]
 
 
 def list_statuses(settings: BankSettings, chain: Chain) -> list[AccountStatus]:
     """Describe each account, whether or not its connector is running."""
-    with open_books(settings.home / STATE_FOLDER, chain.hash, settings.accounts, is_shared=True) as books:
-        return [_describe(name, book, find_work(chain, name)) for name, book in books.items()]
+    with open_books(settings.home / CONNECTOR_FOLDER, chain.hash, settings.accounts, is_shared=True) as books:
+        return [_describe(name, book, chain) for name, book in books.items()]
 
 
 def find_work(chain: Chain, name: str) -> ConnectorWork | None:
@@ -87,15 +116,24 @@ def find_work(chain: Chain, name: str) -> ConnectorWork | None:
         return None
 
 
-def _describe(name: str, book: ConnectorBook, work: ConnectorWork | None) -> AccountStatus:
-    health = load_health(book)
+def _describe(name: str, book: ConnectorBook, chain: Chain) -> AccountStatus:
+    work, last = find_work(chain, name), load_last_round(book)
+    warnings = last.warnings | {service.value: one.why for service, one in book.list_outages().items()}
+    is_silent = time.time() - last.polled > CONNECTOR_FAILING_SECONDS
+    if work is None:
+        return AccountStatus(name, None, last.polled, is_silent, warnings, [], [], [], [])
+    refusals, announced = {one.entry: one.why for one in book.list_entries()}, book.list_unconfirmed()
+    compared = compare(chain, name, work, list(refusals))
+    asked = [EntryQuestion(to_hex(key_by_receipt(one.receipt, 0))) for one, __ in announced]
+    booked = chain.find_entries(name, asked)
     return AccountStatus(
         name,
         work,
-        health.polled,
-        time.time() - health.polled > SILENT_SECONDS,
-        health.warnings,
-        [(entry, why) for entry, why in book.list_waiting() if why],
-        book.list_unconfirmed(),
-        [one for one in (work.payouts if work else ()) if one.state == "unknown"],
+        last.polled,
+        is_silent,
+        warnings,
+        [(one.entry, refusals[one.entry]) for one in compared if one.finding is Finding.ABSENT],
+        [one for one in compared if one.finding not in (Finding.ABSENT, Finding.HELD, Finding.AGREES)],
+        [one for one, found in zip(announced, booked, strict=True) if found.state == "absent"],
+        [one for one in work.payouts if one.state == "unknown"],
     )

@@ -8,13 +8,12 @@ from typing import Final
 from node.backoffice.connectors.interface import Connector, Link
 from node.backoffice.connectors.kinds import KINDS
 from node.common.i18n.message import _
+from node.common.service_health import CONNECTOR_SETTINGS
 from node.common.settings_table import SettingsTable
 from node.common.toml_file import read_toml_file
 from node.wallet.keyring import Keyring
 from protocol.crypto import SecretKey
 
-SETTINGS_FILE: Final = "bank.toml"
-STATE_FOLDER: Final = "connector-state"
 KEY_FOLDER: Final = "connector-keys"
 _KEY_NAME: Final = "connector"
 
@@ -40,7 +39,7 @@ def load_bank_settings(home: Path) -> BankSettings:
         OperationError: connector.settings; terms.file, terms.toml.
     """
     top = SettingsTable(
-        read_toml_file(home / SETTINGS_FILE), home, "connector.settings", ("gateway", "accounts")
+        read_toml_file(home / CONNECTOR_SETTINGS), home, "connector.settings", ("gateway", "accounts")
     )
     named = top.values.get("accounts")
     accounts = top.table("accounts", list(named)) if isinstance(named, dict) and named else None

@@ -48,6 +48,12 @@ def _describe(actor: Actor, account: dict[str, Any]) -> list[str]:
         lines.append(
             tr("It can credit {room} more until two officers reconcile the account.", room=money("room"))
         )
+    if account.get("pause"):
+        lines.append(tr("Its pay-outs are paused. {why}", why=account["pause"]))
+    if account.get("unknown"):
+        lines.append(
+            tr("Pay-outs whose outcome is unknown: {n}. See: coop bank payout", n=account["unknown"])
+        )
     for row in map(_read_row, account["held"]):
         entry = _describe_row(actor, account, row)
         lines.append(tr("Waiting for a treasurer: {entry}", entry=entry))

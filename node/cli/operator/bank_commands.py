@@ -9,16 +9,20 @@ from typing import Any, Final
 from cyclopts import App
 
 from node.backoffice.connectors.chain import Chain, to_decimal
+from node.backoffice.connectors.comparison import Comparison, Finding
 from node.backoffice.connectors.interface import Connector, PayingConnector, ProviderError
 from node.backoffice.connectors.runner import Runner, compute_standing_path
 from node.backoffice.connectors.service import (
     NOT_APPOINTED,
     AccountStatus,
+    end_pauses,
     list_statuses,
     open_connectors,
     open_runners,
+    report_health,
 )
 from node.backoffice.connectors.settings import BankSettings, load_bank_settings, open_key
+from node.backoffice.connectors.work import ConnectorWork
 from node.cli.operator.systemd_unit import make_connector_unit
 from node.cli.operator.target_node import client_of
 from node.cli.session import session, tr
@@ -27,12 +31,32 @@ from node.client.rpc import ASK_ANOTHER
 from node.common.config import find_home, load
 from node.common.failure import Exit, Failure, slug_of
 from node.common.i18n.message import Message, _
+from node.common.journal.postings import format_day
 from node.common.log import get_logger, set_up
 from protocol.contracts.bank.references import format_reference
 from protocol.crypto import SecretKey
 
 PAUSE_SECONDS: Final = 2
 """Between two rounds when nothing waits."""
+ONCE_RESULT_SECONDS: Final = 30
+"""For so long a single run waits for the result of a pay-out, before it leaves the others to the next run."""
+_PROBLEMS: Final = {
+    Finding.AMOUNT: _("The provider has {amount:,f} for {receipt}, but the books have {booked:,f}."),
+    Finding.UNSETTLED: _(
+        "Pay-out {reference} was paid under the receipt {receipt}, but that debit is not assigned to it. "
+        "See: coop bank open"
+    ),
+}
+_NOTES: Final = {
+    Finding.WITHDRAWN: _(
+        "Note: officers have withdrawn {receipt}, {amount:,f}, which the provider has confirmed."
+    ),
+    Finding.TARGET: _(
+        "Note: {receipt} has the reference {reference}, but its money is elsewhere in the books."
+    ),
+    Finding.DAY: _("Note: the provider dates {receipt} {day}, and the books {booked_day}."),
+}
+"""Differences that follow from a statement or from officers' decisions, and so need no attention."""
 
 bank_app = App(name="bank", help="Post confirmed payments and send pay-outs; the settings are in bank.toml.")
 
@@ -49,7 +73,9 @@ def run_connectors(*, once: bool = False) -> None:
         held_up: dict[str, str] = {}
         while True:
             busy = [_run_round(name, runner, held_up, must_succeed=once) for name, runner in runners.items()]
-            if not any(busy):
+            report_health(settings, runners)
+            patience = ONCE_RESULT_SECONDS if once else PAUSE_SECONDS
+            if not any(busy) and not any(runner.await_result(patience) for runner in runners.values()):
                 if once:
                     return
                 time.sleep(PAUSE_SECONDS)
@@ -87,7 +113,8 @@ def show_status() -> None:
         polled = (
             tr("last poll at {time}", time=format_time(status.polled)) if status.polled else tr("no poll yet")
         )
-        lines += [f"{status.name}: {polled}", *[f"  {problem}" for problem in problems]]
+        notes = _describe_differences(status, _NOTES)
+        lines += [f"{status.name}: {polled}", *[f"  {line}" for line in (*problems, *notes)]]
         needs_attention |= bool(problems)
     session.terminal.show({"key": chain.address, "accounts": list(map(_to_json, statuses))}, "\n".join(lines))
     if needs_attention:
@@ -106,15 +133,25 @@ def _list_problems(status: AccountStatus, key: str, format_time: Callable[[int],
     if work.held:
         yield tr("Entries that wait for a treasurer: {n}. See: coop bank connector", n=work.held)
     for entry, why in status.refused:
+        text = _("Not posted: {receipt}, {amount:,f}. {why}")
         yield tr(
-            "Not posted: {receipt}, {amount:,f}. {why}", receipt=entry.receipt, amount=entry.amount, why=why
+            text, receipt=entry.receipt, amount=entry.amount, why=why or _("The connector will report it.")
         )
+    yield from _describe_differences(status, _PROBLEMS)
     for (receipt, amount), seconds in status.unconfirmed:
         text = _("Unconfirmed, and not credited: {receipt}, {amount:,f}, announced at {time}.")
         yield tr(text, receipt=receipt, amount=amount, time=format_time(seconds))
     for one in status.unknown:
         text = _("Outcome unknown, and still on hold: pay-out {reference}, {amount:,f}.")
         yield tr(text, reference=format_reference("P", one.payout), amount=to_decimal(one.amount, work))
+
+
+def _describe_differences(status: AccountStatus, texts: dict[Finding, Message]) -> list[str]:
+    def describe(one: Comparison, work: ConnectorWork) -> str:
+        booked = {"booked": to_decimal(one.booked.amount, work), "booked_day": format_day(one.booked.day)}
+        return tr(texts[one.finding], **one.entry._asdict(), **booked)
+
+    return [describe(one, status.work) for one in status.differences if status.work and one.finding in texts]
 
 
 def _to_json(status: AccountStatus) -> dict[str, Any]:
@@ -127,11 +164,24 @@ def _to_json(status: AccountStatus) -> dict[str, Any]:
         "refused": [
             {"receipt": one.receipt, "amount": str(one.amount), "why": why} for one, why in status.refused
         ],
+        "differences": [
+            {"receipt": one.entry.receipt, "kind": one.finding.value} for one in status.differences
+        ],
         "unconfirmed": [
             {"receipt": one.receipt, "amount": str(one.amount)} for one, __ in status.unconfirmed
         ],
         "unknown": [one.payout for one in status.unknown],
     }
+
+
+@bank_app.command(name="retry")
+def retry() -> None:
+    """End the pauses of pay-outs and polls, after you have fixed their cause."""
+    with _open() as (settings, chain, __):
+        count = end_pauses(settings, chain)
+    session.terminal.show(
+        {"retried": count}, tr("Pauses ended: {n}. The connector tries again now.", n=count)
+    )
 
 
 @bank_app.command(name="test")

@@ -1,15 +1,27 @@
 """RPC methods for connectors, for the officers who watch them, and for members who want a payment prompt."""
 
-from typing import Annotated, Any, Final
+from typing import Annotated, Any, Final, Literal
 
 import msgspec
 
-from node.backoffice.connectors.work import PAYOUTS_MAX, ConnectorPayout, ConnectorWork, PromptWork
+from node.backoffice.bank.targets import write_reference
+from node.backoffice.connectors.booked import find_booked, identify_payout
+from node.backoffice.connectors.pauses import PAUSES, Cause
+from node.backoffice.connectors.work import (
+    ASKED_ENTRIES_MAX,
+    PAYOUTS_MAX,
+    BookedEntry,
+    ConnectorPayout,
+    ConnectorWork,
+    EntryQuestion,
+    PromptWork,
+)
 from node.backoffice.directory.reading import Files
 from node.client.account_numbers import check_mpesa_number
 from node.client.json_values import choice_json, parse_network_address, record_json, to_hex
 from node.common.parsing import BadInput
 from node.common.rpc_errors import RpcFailure
+from node.gateway.connector_reports import ConnectorReport
 from node.gateway.directory_access import UNAVAILABLE, open_files
 from node.gateway.dispatch import Method, NoParams
 from node.gateway.method_access import Access, Log
@@ -25,7 +37,7 @@ from protocol.contracts.bank.connector_records import CONNECTORS, SENT_PAYOUTS, 
 from protocol.contracts.bank.connectors import list_held
 from protocol.contracts.bank.payout_records import Payout, PayoutState, list_under_way
 from protocol.contracts.bank.payouts import is_payable
-from protocol.contracts.bank.records import ACCOUNTS, AccountKind, AccountTerms, get_linked
+from protocol.contracts.bank.records import ACCOUNTS, AccountKind, AccountTerms, Row, get_linked
 from protocol.contracts.bank.references import Reference, parse_reference
 from protocol.contracts.bank.rules import get_rules_after
 from protocol.contracts.bank.targets import HANDLERS
@@ -36,16 +48,30 @@ from protocol.money import compute_day
 from protocol.types import Address
 from protocol.vm.view import View
 
+PHONE_ENDING_DIGITS: Final = 3
 PROMPT_AMOUNT_MAX: Final = 250_000
 """The most shillings that M-Pesa takes in one payment."""
 
 
-class ConnectorWorkParams(Params):
+class ConnectorParams(Params):
     """A connector, and the name of its linked account."""
 
     address: AddressParam
     name: Annotated[str, msgspec.Meta(max_length=64)]
+
+
+class ConnectorWorkParams(ConnectorParams):
+    """A connector, the name of its linked account, and what it says of itself."""
+
     takes_prompts: bool = False
+    pause: Literal[Cause, "none"] | None = None
+    paused_since: Annotated[int, msgspec.Meta(ge=0, lt=1 << 32)] = 0
+
+
+class ConnectorEntriesParams(ConnectorParams):
+    """A connector, the name of its linked account, and some entries."""
+
+    entries: Annotated[list[EntryQuestion], msgspec.Meta(max_length=ASKED_ENTRIES_MAX)]
 
 
 class PromptParams(Params):
@@ -67,6 +93,8 @@ class ConnectorForm(Form):
     """A linked account that can have a connector, with its limits, today's sums and the entries that wait.
 
     `room` is what its connector may still credit until officers reconcile; null if no such limit applies.
+    `unknown` counts its pay-outs whose outcome is unknown.
+    `seen` is when it last asked this gateway for work, and `pause` says why it then held pay-outs back.
     """
 
     account: int
@@ -81,6 +109,9 @@ class ConnectorForm(Form):
     sent: str
     held: list[dict[str, Any]]
     room: str | None
+    unknown: int
+    seen: int | None
+    pause: str | None
 
 
 def _find_connector(call: Call, view: View, account: int) -> Connector | None:
@@ -88,6 +119,15 @@ def _find_connector(call: Call, view: View, account: int) -> Connector | None:
     connector = CONNECTORS.get(view, CONNECTORS.key(account))
     today = compute_day(call.now(), call.facts.genesis.utc_offset_seconds)
     return connector if connector is None or connector.day == today else Connector(connector.key, today)
+
+
+def _get_appointed(call: Call, view: View, params: ConnectorParams) -> tuple[int, Connector]:
+    """Return the number of a linked account and its connector, if that is the caller."""
+    named = [ACCOUNTS.parts(one)[0] for one, row in ACCOUNTS.scan(view) if row.terms.name == params.name]
+    connector = _find_connector(call, view, named[0]) if named else None
+    if connector is None or connector.key != parse_network_address(params.address, call.facts.hrp):
+        raise RpcFailure("connector.not_appointed", name=params.name, key=params.address)
+    return named[0], connector
 
 
 def _find_phone(files: Files | None, payout: Payout) -> str:
@@ -106,49 +146,64 @@ def _list_payouts(
 ) -> list[tuple[Address, ConnectorPayout]]:
     """List what a connector has sent and what it may send, each with the account of its member."""
     files, sent, ready = call.service.directory.open_files(view), [], list[tuple[Address, ConnectorPayout]]()
+    chain = call.facts.genesis_hash
+
+    def describe(
+        number: int, payout: Payout, state: Literal["ready", "sent", "unknown"], claim: str
+    ) -> ConnectorPayout:
+        phone = _find_phone(files, payout)
+        return ConnectorPayout(
+            *(number, str(payout.amount), state, claim, payout.changed, "" if state == "unknown" else phone),
+            *(identify_payout(view, chain, number, payout), payout.requested, phone[-PHONE_ENDING_DIGITS:]),
+        )
+
     for number, payout in list_under_way(view):
         claimed = SENT_PAYOUTS.get(view, SENT_PAYOUTS.key(number))
-        work = ConnectorPayout(number, str(payout.amount), "ready", "", payout.changed, "")
         if claimed is not None and payout.account == account:
             is_sent = payout.state == PayoutState.SENT
-            phone = _find_phone(files, payout) if is_sent else ""
-            changes = {
-                "state": "sent" if is_sent else "unknown",
-                "claim": to_hex(claimed.claim),
-                "phone": phone,
-            }
-            sent.append((payout.owner, msgspec.structs.replace(work, **changes)))
+            sent.append(
+                (
+                    payout.owner,
+                    describe(number, payout, "sent" if is_sent else "unknown", to_hex(claimed.claim)),
+                )
+            )
         elif (
             len(ready) < PAYOUTS_MAX
             and payout.account in (0, account)
             and payout.amount <= compute_sending_limit(payout, terms, sent_today)
             and is_payable(view, payout, terms, call.now())
         ):
-            ready.append((payout.owner, msgspec.structs.replace(work, phone=_find_phone(files, payout))))
+            ready.append((payout.owner, describe(number, payout, "ready", "")))
     return [*sent, *ready]
 
 
 async def get_work(call: Call, params: ConnectorWorkParams) -> ConnectorWork:
     """Tell a connector what there is to do. The access log records whose phone numbers it gets."""
-    key = parse_network_address(params.address, call.facts.hrp)
     with call.view() as view:
-        named = [ACCOUNTS.parts(one)[0] for one, row in ACCOUNTS.scan(view) if row.terms.name == params.name]
-        connector = _find_connector(call, view, named[0]) if named else None
-        if connector is None or connector.key != key:
-            raise RpcFailure("connector.not_appointed", name=params.name, key=params.address)
-        account, terms = named[0], get_linked(view, named[0]).terms
+        account, connector = _get_appointed(call, view, params)
+        terms = get_linked(view, account).terms
         asset, held = get_asset(view, terms.asset), len(list_held(view, account))
         payouts = _list_payouts(call, view, account, terms, connector.sent)
         shown = [find_by_account(view, owner) or 0 for owner, one in payouts if one.phone]
         members = MEMBER_COUNTER.get_count(view, "members")
     if shown:
         await log_reading(call, "bank_getConnectorWork", filter(None, shown), is_repeated=True)
+    if params.pause is not None:
+        cause = None if params.pause == "none" else params.pause
+        call.service.connector_reports[account] = ConnectorReport(call.now(), cause, params.paused_since)
     takes_prompts = params.takes_prompts and terms.kind == AccountKind.MPESA
     prompts = call.service.prompts.take(account, call.now()) if takes_prompts else []
-    listed = [one for _, one in payouts]
+    listed, starts_empty = [one for _, one in payouts], terms.kind == AccountKind.TOKEN and not terms.opening
     return ConnectorWork(
-        account, asset.decimals, asset.symbol, terms.start_day, members, held, listed, prompts
+        account, asset.decimals, asset.symbol, terms.start_day, members, held, listed, prompts, starts_empty
     )
+
+
+async def find_entries(call: Call, params: ConnectorEntriesParams) -> list[BookedEntry]:
+    """Tell a connector where its entries went. It names no member whom the connector has not named."""
+    with call.view() as view:
+        account, __ = _get_appointed(call, view, params)
+        return [find_booked(view, call.facts.genesis_hash, account, one) for one in params.entries]
 
 
 async def request_prompt(call: Call, params: PromptParams) -> PromptForm:
@@ -170,18 +225,24 @@ async def request_prompt(call: Call, params: PromptParams) -> PromptForm:
     relay.add(
         account, member, PromptWork(phone, str(params.shillings * 10**decimals), str(reference)), call.now()
     )
-    return PromptForm(phone[-3:], str(reference))
+    return PromptForm(phone[-PHONE_ENDING_DIGITS:], str(reference))
+
+
+def _write_held(call: Call, row: Row) -> dict[str, Any]:
+    return {**record_json(row, call.facts.hrp), "reference": write_reference(row.target)}
 
 
 async def list_connectors(call: Call, params: NoParams) -> list[ConnectorForm]:
     """List the linked accounts whose entries have receipts."""
     found = []
     with call.view() as view:
+        unknown = [row.account for _, row in list_under_way(view) if row.state == PayoutState.UNKNOWN]
         for key, linked in ACCOUNTS.scan(view):
             account, terms = ACCOUNTS.parts(key)[0], linked.terms
             if terms.kind == AccountKind.BANK:
                 continue
             connector = _find_connector(call, view, account)
+            report = None if connector is None else call.service.connector_reports.get(account)
             room = None
             if connector is not None and get_rules_after(view).officers_reconcile:
                 room = str(compute_room(view, connector.key, terms.asset, is_credit=True))
@@ -197,8 +258,11 @@ async def list_connectors(call: Call, params: NoParams) -> list[ConnectorForm]:
                     str(terms.automatic_up_to),
                     str(0 if connector is None else connector.posted),
                     str(0 if connector is None else connector.sent),
-                    [record_json(held.row, call.facts.hrp) for held in list_held(view, account)],
+                    [_write_held(call, held.row) for held in list_held(view, account)],
                     room,
+                    unknown.count(account),
+                    None if report is None else report.seen,
+                    PAUSES[report.cause].text.render(call.language) if report and report.cause else None,
                 )
             )
     return found
@@ -216,7 +280,19 @@ METHODS: tuple[Method[Any], ...] = (
         param_texts={
             "name": "of the linked account",
             "takesPrompts": "hand out the waiting prompts, each of them once",
+            "pause": "why the connector holds pay-outs back, or none; it is shown to the treasurers",
+            "pausedSince": "when that began, in Unix seconds",
         },
+    ),
+    Method(
+        "bank_findConnectorEntries",
+        ConnectorEntriesParams,
+        list[BookedEntry],
+        "For a connector: what the ledger has made of some entries of its account.",
+        find_entries,
+        ("connector.not_appointed",),
+        access=Access(owner=owners.ADDRESS),
+        param_texts={"name": "of the linked account", "entries": "their keys and payment references"},
     ),
     Method(
         "bank_listConnectors",

@@ -20,6 +20,7 @@ from node.common.i18n.message import _
 from node.common.i18n.translation import translate
 from node.common.ipc.messages import AskPeers, Peers
 from node.common.rpc_errors import RpcFailure
+from node.gateway.connector_reports import list_pauses
 from node.gateway.debit_alerts import list_debits, list_moved
 from node.gateway.dispatch import Method
 from node.gateway.methods.param_types import AddressParam, HeightParam, Params
@@ -235,6 +236,7 @@ def _get_shared(call: Call, at: StateAtTime, missing: tuple[str, ...]) -> list[S
         room.shared = list_shared(at, room.list_applications(at.view), missing, room.list_applicants(at.view))
         room.shared += list_uncounted(call, at)
         room.shared += list_estates(at)
+        room.shared += list_pauses(at, call.service.connector_reports)
         room.shared += list_declined(call.service.trail, at)
         room.shared_read_at = read_at
     return room.shared

@@ -9,7 +9,14 @@ from typing import Final, NamedTuple
 import msgspec
 
 from node.backoffice.connectors.erc20.endpoints import Endpoint
-from node.backoffice.connectors.erc20.transfers import Position, TokenReader, Transfer, Watched, split_units
+from node.backoffice.connectors.erc20.transfers import (
+    Position,
+    Reading,
+    TokenReader,
+    Transfer,
+    Watched,
+    split_units,
+)
 from node.backoffice.connectors.erc20.work import ASKED_SENDERS_MAX, TokenWork
 from node.backoffice.connectors.interface import Connector, Entry, Link, Poll, ProviderError
 from node.client.json_values import from_hex, to_hex
@@ -44,11 +51,12 @@ class Erc20(Connector):
 
     def __init__(self, link: Link, endpoints: Sequence[Endpoint], blocks_a_request: int) -> None:
         self._link, self._endpoints, self._blocks_a_request = link, endpoints, blocks_a_request
+        self._working_range = blocks_a_request
 
     def poll(self, cursor: str) -> Poll:
         """Return the entries since a cursor. Reading again from the start gives the same receipts."""
         work, old = self._fetch_work(), msgspec.json.decode(cursor or "[]", type=_Cursor)
-        reading = self._make_reader(work).read(old.position)
+        reading = self._read(work, old.position)
         members = self._find_members({one.party for one in reading.transfers if one.units > 0})
         scale = 10 ** (work.token.token_decimals - work.decimals)
         entries, balance, day, opening = list[Entry](), old.position.balance, old.day, old.opening
@@ -61,7 +69,19 @@ class Erc20(Connector):
         if not reading.is_complete:
             warnings.append(_("The connector has not reached the newest final block."))
         calls = _confirm_last_day(work, new, scale) if reading.is_complete else ()
-        return Poll(entries, msgspec.json.encode(new).decode(), calls, warnings)
+        has_more = reading.position != old.position and not (reading.is_complete or reading.failure)
+        return Poll(entries, msgspec.json.encode(new).decode(), calls, warnings, reading.failure, has_more)
+
+    def _read(self, work: TokenWork, position: Position) -> Reading:
+        """Read with the range that has last worked. After a reading without refusals, it is doubled."""
+        reader, tried = self._make_reader(work), self._working_range
+        try:
+            reading = reader.read(position)
+        finally:
+            self._working_range = reader.blocks_a_request
+        if self._working_range == tried and reading.failure is None:
+            self._working_range = min(2 * tried, self._blocks_a_request)
+        return reading
 
     def test(self) -> list[Message]:
         """Check that both endpoints agree on the network, the token and the balance."""
@@ -88,7 +108,7 @@ class Erc20(Connector):
         if contract is None or address is None:
             raise ProviderError(_("An address in the members' decision does not match its checksum."))
         watched = Watched(token.network, contract, token.token_decimals, address, token.first_block)
-        return TokenReader(self._endpoints, watched, self._blocks_a_request)
+        return TokenReader(self._endpoints, watched, self._working_range)
 
     def _find_members(self, senders: set[bytes]) -> dict[bytes, int]:
         """Return the member of each address that has signed for exactly one."""

@@ -22,7 +22,11 @@ Quantity: TypeAlias = Annotated[str, msgspec.Meta(pattern=r"^0x[0-9a-fA-F]{1,16}
 Word: TypeAlias = Annotated[str, msgspec.Meta(pattern=r"^0x[0-9a-fA-F]{64}\Z")]
 
 
-class Refused(ProviderError):
+class Unanswered(ProviderError):
+    """An endpoint has given no result, which casts no doubt on what was read before."""
+
+
+class Refused(Unanswered):
     """An endpoint has refused a request or answered too much, so a smaller request may succeed."""
 
 
@@ -60,7 +64,7 @@ class Endpoint:
             raise Refused(_("Endpoint {n} has refused {method} with error {code}.", code=code, **gaps))
         if answer.result is None or status != httpx.codes.OK:
             why = _("Endpoint {n} gave no valid answer to {method} (HTTP {status}).", status=status, **gaps)
-            raise ProviderError(why)
+            raise Unanswered(why)
         return answer.result
 
     def _post(self, method: str, params: Sequence[Any]) -> tuple[int, bytes]:
@@ -74,7 +78,7 @@ class Endpoint:
                 return response.status_code, bytes(body)
         except httpx.HTTPError as failure:
             why = _("Endpoint {n} cannot be reached ({why}).", n=self.number, why=type(failure).__name__)
-            raise ProviderError(why) from None
+            raise Unanswered(why) from None
 
     def close(self) -> None:
         """Close the connection."""

@@ -8,9 +8,9 @@ from typing import Any, Final, NamedTuple
 
 import msgspec
 
-from node.backoffice.connectors.erc20.endpoints import Endpoint, Quantity, Refused, Word, agree
+from node.backoffice.connectors.erc20.endpoints import Endpoint, Quantity, Refused, Unanswered, Word, agree
 from node.backoffice.connectors.interface import ProviderError
-from node.common.i18n.message import _
+from node.common.i18n.message import Message, _
 from node.wallet.ethereum import ADDRESS_BYTES, keccak256
 
 RANGES_MAX: Final = 20
@@ -61,11 +61,15 @@ class Position(NamedTuple):
 
 
 class Reading(NamedTuple):
-    """The transfers up to a position. It is complete if that is the newest final block."""
+    """The transfers up to a position. It is complete if that is the newest final block.
+
+    `failure` says why an endpoint let it go no further.
+    """
 
     transfers: list[Transfer]
     position: Position
     is_complete: bool
+    failure: Message | None = None
 
 
 class _Header(msgspec.Struct):
@@ -99,29 +103,42 @@ class _Logged(NamedTuple):
 class TokenReader:
     """Reads what two endpoints agree on. Every method raises ProviderError if they do not.
 
-    Args:
-        blocks_a_request: the longest range of blocks whose logs are requested at once.
+    Attributes:
+        blocks_a_request: the longest range of blocks whose logs are requested at once. A refusal halves it.
     """
 
     def __init__(self, endpoints: Sequence[Endpoint], watched: Watched, blocks_a_request: int) -> None:
-        self._endpoints, self._watched, self._blocks_a_request = endpoints, watched, blocks_a_request
+        self._endpoints, self._watched, self.blocks_a_request = endpoints, watched, blocks_a_request
         self._own_topic = "0x" + watched.address.rjust(32, b"\0").hex()
 
     def read(self, position: Position) -> Reading:
         """Read on from a position, as far as both endpoints call blocks final."""
-        final, transfers = self.find_final_block(), list[Transfer]()
+        final = self.find_final_block()
         last = self._watched.first_block - 1 if position.block is None else position.block.number
         if final.number <= last:
             return Reading([], position, is_complete=final == position.block)
         if position.block is not None and self._read_block(last) != position.block:
             raise ProviderError(_("Block {n} has changed after it was final.", n=last))
-        for __ in range(RANGES_MAX):
-            if last < final.number:
-                found, last = self._read_range(last + 1, min(last + self._blocks_a_request, final.number))
-                transfers += found
-        balance = position.balance + sum(one.units for one in transfers)
+        transfers = list[Transfer]()
+        for ranges_read in range(RANGES_MAX):
+            try:
+                found, position = self._read_on(position, last + 1, final)
+            except Unanswered as error:
+                if not ranges_read:
+                    raise
+                return Reading(transfers, position, is_complete=False, failure=error.why)
+            assert position.block is not None, "a range ends at a block"
+            transfers, last = transfers + found, position.block.number
+            if last == final.number:
+                break
+        return Reading(transfers, position, is_complete=last == final.number)
+
+    def _read_on(self, position: Position, first: int, final: Block) -> tuple[list[Transfer], Position]:
+        """Read one range. The last one must bring the balance to what the token's contract says."""
+        found, last = self._read_range(first, min(first + self.blocks_a_request - 1, final.number))
+        balance = position.balance + sum(one.units for one in found)
         if last < final.number:
-            return Reading(transfers, Position(self._read_block(last), balance), is_complete=False)
+            return found, Position(self._read_block(last), balance)
         if (reported := self.read_balance(final)) != balance:
             why = _(
                 "The transfers since block {first} add up to {sum} units, but the address holds {balance}.",
@@ -130,7 +147,7 @@ class TokenReader:
                 balance=reported,
             )
             raise ProviderError(why)
-        return Reading(transfers, Position(final, balance), is_complete=True)
+        return found, Position(final, balance)
 
     def find_final_block(self) -> Block:
         """Return the newest block that is final for both, after checking the network and the token."""
@@ -154,11 +171,20 @@ class TokenReader:
 
     def _call(self, data: bytes, block: Block) -> int:
         call = {"to": "0x" + self._watched.contract.hex(), "data": "0x" + data.hex()}
-        return agree(
-            self._endpoints,
-            _("the token's state at block {n}", n=block.number),
-            lambda one: int(one.call(Word, "eth_call", call, hex(block.number)), 16),
-        )
+        subject = _("the token's state at block {n}", n=block.number)
+        try:
+            return agree(
+                self._endpoints,
+                subject,
+                lambda one: int(one.call(Word, "eth_call", call, hex(block.number)), 16),
+            )
+        except Refused as refusal:
+            hint = _(
+                "It may no longer keep the state of the final block {n}. On a network whose finality takes "
+                "more than 128 blocks, choose endpoints with archive state.",
+                n=block.number,
+            )
+            raise Unanswered(refusal.why + " " + hint) from None
 
     def _read_block(self, number: int) -> Block:
         return agree(self._endpoints, _("block {n}", n=number), lambda one: _read_header(one, hex(number)))
@@ -171,6 +197,7 @@ class TokenReader:
         except Refused:
             if first == last:
                 raise
+            self.blocks_a_request = (last - first) // 2 + 1
             return self._read_range(first, (first + last) // 2)
         blocks = {number: self._read_block(number) for number in sorted({one.block for one in logs})}
         if any(one.block_hash != blocks[one.block].hash for one in logs):

@@ -1,6 +1,7 @@
 """The functions of a connector, for M-Pesa. Only the Pull Transactions API confirms a payment."""
 
 import base64
+import re
 import time
 from collections.abc import Callable
 from datetime import datetime
@@ -35,6 +36,10 @@ SWEEP_SECONDS: Final = 3_600
 """So often a poll covers all that Daraja still lists."""
 
 _PULL: Final = "/pulltransactions/v1/query"
+_PAY: Final = "/mpesa/b2c/v3/paymentrequest"
+_THROTTLED: Final = ("500.003.02", "500.003.03")
+"""Such a request is repeated under the same ID, which Daraja refuses if it has taken the first after all."""
+_MEMBERS_FIELDS: Final = re.compile("Invalid (PartyB|Amount)")
 _ACCEPTED: Final = {"ResultCode": "0", "ResultDesc": "Accepted"}
 _INVALID_ACCOUNT: Final = {"ResultCode": "C2B00012", "ResultDesc": "Rejected"}
 
@@ -47,8 +52,8 @@ def read_settings(table: SettingsTable) -> Callable[[Link], Connector]:
 class Mpesa(PayingConnector):
     """The connector of one short code."""
 
-    def __init__(self, settings: MpesaSettings, link: Link) -> None:
-        self._settings, self._link, self._daraja = settings, link, Daraja(settings)
+    def __init__(self, settings: MpesaSettings, _link: Link) -> None:
+        self._settings, self._daraja = settings, Daraja(settings)
         self.listen, self.pays, self.prompts = (
             settings.listen,
             bool(settings.initiator),
@@ -66,7 +71,8 @@ class Mpesa(PayingConnector):
     def test(self) -> list[Message]:
         """Fetch a token, and list the payments of the last minutes."""
         now = int(time.time())
-        self._pull(now - OVERLAP_SECONDS, now)
+        if failure := self._pull(now - OVERLAP_SECONDS, now)[1]:
+            raise ProviderError(failure)
         return [_("Daraja accepts the consumer key and lists the payments of the short code.")]
 
     # --- money in
@@ -76,7 +82,9 @@ class Mpesa(PayingConnector):
         now = int(time.time())
         polled, swept, gap = map(int, (cursor or "0 0 0").split())
         oldest, is_sweep = now - PULL_SECONDS, not 0 <= now - swept < SWEEP_SECONDS
-        rows = self._pull(oldest if is_sweep else max(oldest, min(polled, now) - OVERLAP_SECONDS), now)
+        rows, failure = self._pull(
+            oldest if is_sweep else max(oldest, min(polled, now) - OVERLAP_SECONDS), now
+        )
         entries = [entry for entry in map(messages.read_pulled, rows) if entry is not None]
         gap, warnings = oldest if 0 < polled < oldest else gap, []
         if len(entries) < len(rows):
@@ -85,19 +93,26 @@ class Mpesa(PayingConnector):
         if gap > oldest - PULL_SECONDS:
             missed = _("Daraja no longer lists the payments before {time}. Import the statement for them.")
             warnings.append(missed(time=_format_time(gap)))
-        return Poll(entries, f"{now} {now if is_sweep else swept} {gap}", warnings=warnings)
+        reached = cursor if failure else f"{now} {now if is_sweep else swept} {gap}"
+        return Poll(entries, reached, warnings=warnings, failure=failure)
 
-    def _pull(self, start: int, end: int) -> list[Any]:
-        """Fetch pages until one brings nothing new, since their size is not documented."""
+    def _pull(self, start: int, end: int) -> tuple[list[Any], Message | None]:
+        """Fetch pages until one brings nothing new, since their size is not documented.
+
+        Returns the rows that have arrived, and why there may be more.
+        """
         window = {"StartDate": _format_time(start), "EndDate": _format_time(end)}
         rows: dict[str, Any] = {}
         offset, known = 0, -1
         while len(rows) > known:
             request = {"ShortCode": self._settings.short_code, **window, "OffSetValue": str(offset)}
-            page, known = _read_page(self._daraja.post(_PULL, request)), len(rows)
+            try:
+                page, known = _read_page(self._daraja.post(_PULL, request)), len(rows)
+            except ProviderError as error:
+                return list(rows.values()), error.why
             rows |= {repr(row): row for row in page}
             offset += len(page)
-        return list(rows.values())
+        return list(rows.values()), None
 
     def prompt(self, prompt: Prompt, path: str) -> None:
         """Send an STK push. Its result only causes a poll."""
@@ -148,7 +163,7 @@ class Mpesa(PayingConnector):
         if payout.amount != int(payout.amount):
             return Outcome(Status.REFUSED, "cents")
         request = {
-            "OriginatorConversationID": self._name_conversation(payout),
+            "OriginatorConversationID": payout.id,
             "InitiatorName": self._settings.initiator,
             "CommandID": "BusinessPayment",
             "Amount": str(int(payout.amount)),
@@ -156,20 +171,24 @@ class Mpesa(PayingConnector):
             "Occassion": payout.reference,  # So Daraja spells it here.
         }
         try:
-            answer = self._daraja.post("/mpesa/b2c/v3/paymentrequest", request | self._describe(payout, path))
+            answer = self._daraja.post(_PAY, request | self._describe(payout, path))
         except NoAnswer:
             return messages.UNKNOWN
         if answer.status == 200 and answer.code == "0":
             return Outcome(Status.ACCEPTED)
-        is_refused = 400 <= answer.status < 500 and answer.code.startswith(f"{answer.status}.")
-        return Outcome(Status.REFUSED if is_refused else Status.UNKNOWN, answer.code)
+        if answer.status == 429 or answer.code in _THROTTLED:
+            raise ProviderError(answer.describe(_PAY), "busy")
+        if not (400 <= answer.status < 500 and answer.code.startswith(f"{answer.status}.")):
+            return Outcome(Status.UNKNOWN, answer.code)
+        is_members = _MEMBERS_FIELDS.search(str(answer.body.get("errorMessage")))
+        return Outcome(Status.REFUSED, answer.code, cause=None if is_members else "failing")
 
     def ask(self, payout: Payout, path: str) -> None:
         """Make a Transaction Status query."""
         request = {
             "Initiator": self._settings.initiator,
             "CommandID": "TransactionStatusQuery",
-            "OriginalConversationID": self._name_conversation(payout),
+            "OriginalConversationID": payout.id,
             "IdentifierType": "4",
             "Occasion": payout.reference,
         }
@@ -184,10 +203,6 @@ class Mpesa(PayingConnector):
             "ResultURL": self._make_url(path, "result"),
             "QueueTimeOutURL": self._make_url(path, "timeout"),
         }
-
-    def _name_conversation(self, payout: Payout) -> str:
-        """Return the same name on every machine, so that Daraja refuses a second request for a pay-out."""
-        return f"{self._link.chain[:5].hex()}-P{payout.number}"
 
     # --- callbacks
 
@@ -222,8 +237,9 @@ def _format_time(seconds: int) -> str:
 
 
 def _read_page(answer: Answer) -> list[Any]:
-    """Return the rows of an answer, which come as a list in a list. The code 1001 means none."""
-    if answer.status == 200 and answer.code == "1001":
+    """Return the rows of an answer, which come as a list in a list. The codes 1001 and 500 mean none."""
+    says_none = "any available transactions" in str(answer.body).lower() and "Response" not in answer.body
+    if (answer.status, answer.code) in ((200, "1001"), (200, "500"), (500, "500")) or says_none:
         return []
     groups = answer.body.get("Response")
     if answer.status != 200 or answer.code != "1000" or not isinstance(groups, list):

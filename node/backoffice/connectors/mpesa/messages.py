@@ -3,21 +3,29 @@
 import json
 import re
 from contextlib import suppress
-from datetime import date, datetime, timedelta, timezone
+from datetime import datetime, timedelta, timezone
 from decimal import Decimal
 from typing import Any, Final
 
 from node.backoffice.connectors.interface import Announcement, Entry, Outcome, Payout, Status
+from node.backoffice.connectors.pauses import Cause
 from protocol.contracts.bank.references import LETTERS, find_references, keep_alphanumeric
 
 KENYA: Final = timezone(timedelta(hours=3))
 """Daraja and the statements of M-Pesa use East Africa Time."""
 UNKNOWN: Final = Outcome(Status.UNKNOWN)
+CLOCK_SECONDS: Final = 10 * 60
+"""Daraja's clock may be so far behind the ledger's."""
 
-_REFUSALS: Final = frozenset(
-    {"1", "2", "3", "4", "8", "11", "21", "2001", "2006", "2028", "2040", "8006", "SFC_IC0003"}
-)
-"""The documented results of a pay-out that was declined. After any other, its status is asked for."""
+_REFUSALS: Final[dict[str, Cause | None]] = {
+    **dict.fromkeys(("2", "3", "4", "8", "2040", "SFC_IC0003")),
+    "1": "funds",
+    **dict.fromkeys(("2001", "8006"), "credentials"),
+    **dict.fromkeys(("11", "21", "2006", "2028"), "account"),
+}
+"""The documented results of a declined pay-out, each with its cause if that is the co-op's and not the
+member's. After any other result, its status is asked for.
+"""
 _FINAL_FAILURES: Final = ("cancelled", "declined", "expired")
 _LIKE_A_REFERENCE: Final = re.compile(f"RF[0-9]{{2}}[{LETTERS}][0-9]{{4,}}")
 
@@ -44,9 +52,9 @@ def _read_amount(value: object) -> Decimal | None:
     return Decimal(text).quantize(Decimal("0.01")) if text else None
 
 
-def _read_day(value: object, layout: str) -> date | None:
+def _read_time(value: object, layout: str) -> datetime | None:
     with suppress(ValueError):
-        return datetime.strptime(str(value), layout).replace(tzinfo=KENYA).date()
+        return datetime.strptime(str(value), layout).replace(tzinfo=KENYA)
     return None
 
 
@@ -92,19 +100,34 @@ def _read_result(body: dict[str, Any]) -> tuple[str, dict[str, Any]]:
     return code, {str(one.get("Key")): one.get("Value") for one in pairs}
 
 
-def _read_payment(payout: Payout, receipt: object, amount: object, day: date | None) -> Outcome:
-    if day is None or not _read_receipt(receipt) or _read_amount(amount) != payout.amount:
+def _is_other_phone(payout: Payout, party: object) -> bool:
+    """Return whether a party such as `2547*****034 - A NAME` has other last digits. Any may be masked."""
+    shown = re.match(r"\+?([0-9*]{9,15})(?![0-9A-Za-z*])", str(party))
+    pairs = zip(reversed(shown[1] if shown else ""), reversed(payout.phone_ending), strict=False)
+    return any(digit not in ("*", wanted) for digit, wanted in pairs)
+
+
+def _read_payment(
+    payout: Payout, receipt: object, amount: object, party: object, moment: datetime | None
+) -> Outcome:
+    if moment is None or not _read_receipt(receipt):
         return UNKNOWN
-    return Outcome(Status.PAID, "0", Entry(_read_receipt(receipt), day, -payout.amount, payout.reference))
+    if _read_amount(amount) != payout.amount or _is_other_phone(payout, party):
+        return Outcome(Status.UNKNOWN, "other_payment")
+    debit = Entry(_read_receipt(receipt), moment.date(), -payout.amount, payout.reference, 0, payout.id)
+    return Outcome(Status.PAID, "0", debit)
 
 
 def read_payout_result(payout: Payout, body: dict[str, Any]) -> Outcome:
     """Return what the result of a B2C request says."""
     code, values = _read_result(body)
     if code != "0":
-        return Outcome(Status.REFUSED if code in _REFUSALS else Status.UNKNOWN, code)
-    day = _read_day(values.get("TransactionCompletedDateTime"), "%d.%m.%Y %H:%M:%S")
-    return _read_payment(payout, values.get("TransactionReceipt"), values.get("TransactionAmount"), day)
+        return Outcome(
+            Status.REFUSED if code in _REFUSALS else Status.UNKNOWN, code, cause=_REFUSALS.get(code)
+        )
+    moment = _read_time(values.get("TransactionCompletedDateTime"), "%d.%m.%Y %H:%M:%S")
+    receipt, amount = values.get("TransactionReceipt"), values.get("TransactionAmount")
+    return _read_payment(payout, receipt, amount, values.get("ReceiverPartyPublicName"), moment)
 
 
 def read_status_result(payout: Payout, body: dict[str, Any]) -> Outcome:
@@ -113,10 +136,16 @@ def read_status_result(payout: Payout, body: dict[str, Any]) -> Outcome:
     Its code is that of the query. Even "not found" fails nothing, since the request may still be on its way.
     """
     code, values = _read_result(body)
+    if _REFUSALS.get(code) == "credentials":
+        return Outcome(Status.UNKNOWN, code, cause="credentials")
     status = str(values.get("TransactionStatus")).lower() if code == "0" else ""
+    moment = _read_time(values.get("FinalisedTime"), "%Y%m%d%H%M%S")
+    if moment is not None and moment.timestamp() < payout.requested - CLOCK_SECONDS:
+        return Outcome(Status.UNKNOWN, "other_payment")
     if status in _FINAL_FAILURES:
         return Outcome(Status.REFUSED, status)
     if status != "completed":
         return UNKNOWN
-    day = _read_day(values.get("FinalisedTime"), "%Y%m%d%H%M%S")
-    return _read_payment(payout, values.get("ReceiptNo"), values.get("Amount"), day)
+    return _read_payment(
+        payout, values.get("ReceiptNo"), values.get("Amount"), values.get("CreditPartyName"), moment
+    )

@@ -86,6 +86,11 @@ class Daraja(ThreadingHTTPServer):
         self.plans, self.conversations, self.requests = [], {}, Counter()
         self.receipts = (f"XCB{n:07}" for n in count(1))
         self.refuses_duplicates, self.before = True, lambda path: None
+        self.credential, self.wrong_logins = SECRETS["security_credential"], 0
+        self.refuse = lambda path, body: None
+        """Returns the status and the code with which a request is turned away unprocessed."""
+        self.empty_list = 200, {"ResponseCode": "1001"}
+        self.on_paid = lambda receipt, request: None
 
     # --- what a test does
 
@@ -138,7 +143,12 @@ class Daraja(ThreadingHTTPServer):
         urls = [value for key, value in body.items() if key.endswith("URL")]
         if any(re.search("m-?pesa|safaricom|exe|cmd|sql|query", url, re.IGNORECASE) for url in urls):
             return _error(400, "400.003.02")
-        return route(self, body)
+        return _error(*refusal) if (refusal := self.refuse(path, body)) else route(self, body)
+
+    def _is_initiator(self, name, body):
+        is_right = (name, body["SecurityCredential"]) == (INITIATOR, self.credential)
+        self.wrong_logins += not is_right
+        return is_right
 
     def _register_pull(self, body):
         assert (body["ShortCode"], body["RequestType"]) == (SHORT_CODE, "Pull") and body["NominatedNumber"]
@@ -160,7 +170,7 @@ class Daraja(ThreadingHTTPServer):
         )
         rows = [row for moment, row in self.payments if max(start, time.time() - 48 * 3_600) <= moment <= end]
         page = rows[int(body["OffSetValue"]) :][:PAGE_ROWS]
-        return 200, {"ResponseCode": "1000", "Response": [page]} if page else {"ResponseCode": "1001"}
+        return (200, {"ResponseCode": "1000", "Response": [page]}) if page else self.empty_list
 
     def _prompt(self, body):
         password = base64.b64encode(f"{SHORT_CODE}{SECRETS['passkey']}{body['Timestamp']}".encode()).decode()
@@ -180,12 +190,13 @@ class Daraja(ThreadingHTTPServer):
         if name in self.conversations and self.refuses_duplicates:
             return _error(500, "500.002.1001")
         plan = self.plans.pop(0) if self.plans else Plan()
-        if (body["InitiatorName"], body["SecurityCredential"]) != (INITIATOR, SECRETS["security_credential"]):
+        if not self._is_initiator(body["InitiatorName"], body):
             plan = Plan(2001)
         amount, receipt = int(body["Amount"]), next(self.receipts) if plan.code == 0 else None
-        self.conversations[name] = (plan, receipt, amount, _now("%Y%m%d%H%M%S"))
+        self.conversations[name] = (plan, receipt, amount, _now("%Y%m%d%H%M%S"), body["PartyB"])
         if receipt:
             self.paid.append((body["PartyB"], amount))
+            self.on_paid(receipt, body)
         if plan.callback == "result":
             self.outbox.append(
                 (body["ResultURL"], paid_result(receipt, amount) if receipt else _result(plan.code))
@@ -198,11 +209,16 @@ class Daraja(ThreadingHTTPServer):
 
     def _find_status(self, body):
         assert (body["CommandID"], body["IdentifierType"]) == ("TransactionStatusQuery", "4")
-        unknown = (Plan(None), None, 0, "")
-        plan, receipt, amount, finalised = self.conversations.get(body["OriginalConversationID"], unknown)
+        unknown = (Plan(None), None, 0, "", "")
+        plan, receipt, amount, finalised, phone = self.conversations.get(
+            body["OriginalConversationID"], unknown
+        )
         values = {"TransactionStatus": "Completed" if receipt else "Declined", "ReceiptNo": receipt}
         values |= {"Amount": str(amount), "FinalisedTime": finalised}
-        if plan.answers_status:
+        values |= {"CreditPartyName": f"{phone[:4]}*****{phone[-3:]} - A MEMBER"}
+        if not self._is_initiator(body["Initiator"], body):
+            self.outbox.append((body["ResultURL"], _result(2001)))
+        elif plan.answers_status:
             self.outbox.append(
                 (body["ResultURL"], _result(2032) if plan.code is None else _result(0, values))
             )

@@ -8,6 +8,7 @@ from node.backoffice.connectors.service import open_runners
 from node.backoffice.connectors.settings import load_bank_settings, open_key
 from node.client.client import Client
 from node.common.files import write_whole
+from node.common.service_health import list_connector_warnings
 from protocol.contracts.policies import address_of_key
 from tests.bench.measure import find_free_ports
 from tests.node.backoffice.connectors.daraja import INITIATOR, SECRETS, SHORT_CODE
@@ -59,6 +60,18 @@ class Machine:
         for runner in self.runners.values():
             while runner.run_round():
                 pass
+
+    def lose_state(self):
+        """Stop, and lose all that a backup leaves out."""
+        self.stop()
+        for path in (self.home / "connector-state").iterdir():
+            path.unlink()
+
+    def list_alerts(self):
+        """Let the command do a round, and return what the node in the same data directory then warns of."""
+        self.stop()
+        self.coopd("bank run --once")
+        return list_connector_warnings(self.home, self.town.coop.time)
 
     def coopd(self, line):
         return type_coopd(self.home, *line.split())

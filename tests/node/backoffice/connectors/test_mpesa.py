@@ -8,7 +8,7 @@ from decimal import Decimal
 import httpx
 import pytest
 
-from node.backoffice.connectors import database, runner
+from node.backoffice.connectors import database, posting
 from node.backoffice.connectors.chain import Chain
 from node.backoffice.connectors.database import ConnectorBook
 from node.backoffice.connectors.interface import Announcement
@@ -50,7 +50,7 @@ def is_held(coop, number, amount):
 
 def test_a_backlog_is_read_page_by_page_and_a_late_listing_is_found(machine, monkeypatch):
     coop, daraja = machine.town.coop, machine.daraja
-    monkeypatch.setattr(runner, "ENTRIES_A_ROUND", 4)
+    monkeypatch.setattr(posting, "ENTRIES_A_ROUND", 4)
     for n in range(10):
         daraja.list_payment(f"XCC000000{n}", "10", PAYER)
     machine.round(60)
@@ -187,7 +187,7 @@ def test_a_pay_out_stays_requested_while_daraja_refuses_the_keys_and_is_sent_aft
         )
         machine.round(3_600)
         assert state_of(coop, payout) == "requested"
-        assert "Check the consumer key" in machine.status()["warnings"]["P1"]
+        assert "Check the consumer key" in machine.status()["warnings"]["payouts"]
         assert machine.coopd("bank test").code == 1
     machine.round(60)
     daraja.token = "that of another program"
@@ -236,7 +236,7 @@ class Killer:
 
     def __init__(self, monkeypatch):
         self.left = None
-        writes = ("save_poll", "finish_entry", "open_payout", "move_payout", "make_path", "note_question")
+        writes = ("save_poll", "note_refusal", "open_payout", "move_payout", "make_path", "note_question")
         for owner, name in [(Chain, "run"), (Daraja, "post"), *[(ConnectorBook, one) for one in writes]]:
             monkeypatch.setattr(owner, name, self._wrap(getattr(owner, name)))
 
@@ -366,10 +366,8 @@ def test_a_connector_that_has_lost_its_state_repeats_nothing(machine):
     payouts = {1: withdraw(coop, 33, "1")}
     machine.round(60)
     assert "already running" in machine.coopd("bank run --once").text
-    machine.stop()
+    machine.lose_state()
     daraja.deliver()
-    for path in (machine.home / "connector-state").iterdir():
-        path.unlink()
     coop.wait(RESULT_SECONDS)
     settle(machine)
     assert not check_each_paid_once(coop, daraja, payouts) and len(daraja.paid) == 1

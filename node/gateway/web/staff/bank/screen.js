@@ -6,6 +6,7 @@ import { call } from '../../rpc.js';
 import { head, tabs } from '../parts.js';
 import { forgetReport } from '../reports/long.js';
 import { mayOpen } from '../screens.js';
+import * as connectors from './connectors.js';
 import * as items from './items.js';
 import * as payouts from './payouts.js';
 import * as payroll from './payroll.js';
@@ -17,6 +18,7 @@ const TABS = {
   statements,
   items,
   payouts,
+  connectors,
   payroll,
   reconciliation,
 };
@@ -25,10 +27,12 @@ export const enter = forgetReport;
 
 /** @param {string[]} route */
 export async function load([wanted, ...rest]) {
-  const [linked] = await Promise.all([call('bank_listAccounts'), loadPreparers()]);
+  const [linked, all] = await Promise.all([call('bank_listAccounts'), call('bank_listConnectors'), loadPreparers()]);
   const accounts = linked.filter(({ asset }) => asset === me.asset);
-  const tab = accounts.length ? (Object.hasOwn(TABS, wanted) ? wanted : 'statements') : null;
-  return { tab, rest, accounts, ...(await TABS[tab]?.load(rest, accounts)) };
+  const own = all.filter(({ asset }) => asset === me.asset);
+  const names = Object.keys(TABS).filter((name) => name !== 'connectors' || own.length > 0);
+  const tab = accounts.length ? (names.includes(wanted) ? wanted : 'statements') : null;
+  return { tab, names, rest, accounts, connectors: own, ...(await TABS[tab]?.load(rest, accounts)) };
 }
 
 const noAccounts = () =>
@@ -43,9 +47,10 @@ export const view = (data) => [
     t('staff.menu.bank'),
     data.tab &&
       tabs(
-        Object.keys(TABS).map((name) => [`bank/${name}`, t(`bank.tab.${name}`)]),
+        data.names.map((name) => [`bank/${name}`, t(`bank.tab.${name}`)]),
         `bank/${data.tab}`,
       ),
   ),
+  data.tab !== 'connectors' && connectors.connectorNotice(data.connectors),
   data.tab ? TABS[data.tab].view(data) : noAccounts(),
 ];

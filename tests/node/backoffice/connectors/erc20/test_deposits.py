@@ -15,6 +15,8 @@ from node.common.journal.postings import format_day
 from node.wallet.ethereum import format_address, read_address
 from node.wallet.token_senders import digest_sender
 from protocol import crypto
+from protocol.contracts.bank.keys import key_by_receipt
+from protocol.contracts.bank.references import format_reference
 from protocol.contracts.bank.tokens import get_checked_day
 from protocol.contracts.members.records import MemberStatus
 from protocol.vm.view import View
@@ -113,9 +115,7 @@ def test_a_removed_transfer_is_never_credited_and_a_final_one_once(machine):
     settle(machine)
     assert (free(coop, M4) - before, total(coop, 2180), books(coop)) == (25_00, 3_00, 28_00)
 
-    machine.stop()
-    for path in (machine.home / "connector-state").iterdir():
-        path.unlink()
+    machine.lose_state()
     paid = coop.today
     coop.wait(DAY)
     network.call("evm_setNextBlockTimestamp", coop.time)
@@ -172,6 +172,91 @@ def test_only_an_address_that_has_signed_for_one_member_is_matched(machine, monk
             ask(*refused)
 
 
+def test_a_held_deposit_is_reported_again_after_a_new_appointment(machine):
+    town, coop, ada = machine.town, machine.town.coop, machine.network.wallets[0]
+    register(machine, "m4", ada)
+    before, receipt = free(coop, M4), machine.network.transfer(ada, 60_000 * TOKEN)
+    settle(machine)
+    town.ok("m2", "--yes bank connector revoke usdc")
+    machine.appoint(1)
+    status = machine.status()
+    assert (status["held"], [one["amount"] for one in status["refused"]]) == (0, ["60000.00"])
+    settle(machine)
+    assert (machine.status()["held"], machine.status()["refused"]) == (1, [])
+    ((held,),) = [one["held"] for one in town.json("m2", "bank connector")]
+    assert held["key"] == "0x" + key_by_receipt(receipt, 1).hex() and free(coop, M4) == before
+
+
+def test_a_transfer_from_before_the_vote_is_posted_on_the_first_day(founded, tmp_path, monkeypatch):
+    for town in open_town(founded, tmp_path, monkeypatch):
+        coop = town.coop
+        first_day = coop.ask("bank", "accounts")[0].start_day + 1
+        with (
+            open_network(18, (first_day - 5) * DAY) as network,
+            Machine(town, tmp_path / "machine", write_table(network.urls)) as machine,
+        ):
+            machine.network = network
+            network.transfer(network.wallets[0], TOKEN)
+            machine.appoint(1)
+            settle(machine)
+            assert [books(coop, day=day) for day in (first_day - 1, first_day)] == [0, 1_00]
+            assert (total(coop, 2180), machine.status()["warnings"]) == (1_00, {})
+
+
+def limit_ranges(network, blocks):
+    """Let the second endpoint refuse long ranges; returns the list of those that it has refused."""
+    refused = []
+
+    def limit(request, answer):
+        query = request["params"][0] if request["method"] == "eth_getLogs" else None
+        if query and int(query["toBlock"], 16) - int(query["fromBlock"], 16) >= blocks:
+            refused.append(query)
+            answer["error"] = {"code": -32600, "message": "up to 10 blocks"}
+
+    network.relay.falsify = limit
+    return refused
+
+
+def test_the_range_that_works_is_remembered_and_a_backlog_is_read_at_once(machine):
+    network = machine.network
+    network.call("anvil_mine", 240, 0)
+    network.transfer(network.wallets[0], TOKEN)
+    refused = limit_ranges(network, 10)
+    settle(machine)
+    assert books(machine.town.coop) == 1_00 and len(refused) <= 6
+
+
+def test_what_was_read_before_an_endpoint_fails_is_kept_and_its_outage_is_one_alert(machine):
+    coop, network = machine.town.coop, machine.network
+    (machine.home / "bank.toml").write_text(
+        (machine.home / "bank.toml").read_text() + "\nblocks_a_request = 10"
+    )
+    network.transfer(network.wallets[0], TOKEN)
+    network.call("anvil_mine", 60, 0)
+    network.transfer(network.wallets[0], 2 * TOKEN)
+    requests = network.relay.requests
+    network.relay.falsify = lambda request, answer: len(requests) > 16 and answer.update(result=None)
+    settle(machine)
+    assert books(coop) == 1_00
+    for _ in range(3):
+        machine.round(300)
+    (alert,) = machine.list_alerts()
+    assert "usdc has failed for 15 min (Endpoint 2 gave no valid answer" in alert
+    network.relay.falsify = lambda request, answer: None
+    machine.round(300)
+    assert (books(coop), machine.list_alerts()) == (3_00, [])
+
+
+def test_an_endpoint_without_the_state_of_the_final_block_is_named_as_such(machine):
+    machine.network.relay.falsify = lambda request, answer: (
+        request["method"] == "eth_call"
+        and answer.update(error={"code": -32000, "message": "missing trie node"})
+    )
+    settle(machine)
+    assert "endpoints with archive state" in machine.coopd("bank status").text
+    assert "endpoints with archive state" in machine.coopd("bank test").text
+
+
 def test_a_member_proposes_a_token_account_and_reads_its_address(machine):
     other = "0x" + "c1" * 20
     call = f"bank.link_token_account second USDC {NETWORK} {CONTRACT} 18 {other} 1 1000 5000"
@@ -222,6 +307,10 @@ def test_a_payout_is_a_csv_file_for_the_wallet_and_its_transfer_settles_it(machi
     machine.network.transfer(COOP, 40_25 * CENT, line["number"])
     settle(machine)
     (item,) = [number for number, found in open_items(coop).items() if found == (1620, -40_25)]
+    waiting = {one["item"]: one for one in town.sign_in("m1").call("bank_listOpenItems", asset=1)["items"]}
+    assert [(one["target"], one["reason"]) for one in waiting[item]["suggestions"]] == [
+        (format_reference("P", 1), "payout")
+    ]
     assign(coop, item, to_payout(1), 40_25)
     assert (states(coop, 1), books(coop)) == (["paid"], 59_75)
 

@@ -228,6 +228,23 @@ export const TEXTS = {
   'payouts.stuck.note':
     'A pay-out cannot be sent if the member’s account is frozen, this server lacks the details that the member signed, or SEPA or M-Pesa would refuse it.',
   // Reconciliation
+  'bank.tab.connectors': 'Connectors',
+  'connector.attention': 'Something of a connector waits for officers.',
+  'connector.held': 'Payments that wait for a treasurer',
+  'connector.held.note':
+    'They are not in the books yet. Find each one in the provider’s own records before you release it.',
+  'connector.look': 'See what it is',
+  'connector.noReference': 'None',
+  'connector.none': 'This account has no connector.',
+  'connector.noneHeld': 'No payment is waiting.',
+  'connector.paused': 'Pay-outs are paused.',
+  'connector.release': 'Release',
+  'connector.seen': 'Its connector was last in contact on {time}.',
+  'connector.unknown': 'Pay-outs whose outcome is unknown',
+  'connector.unknown.note':
+    'Import a statement of a later day. Assign the debit if it shows one, or else declare the failure.',
+  'connector.unseen': 'Its connector has not contacted this server since the server started.',
+
   'bank.tab.reconciliation': 'Reconciliation',
   'bank.token.confirm': 'Confirm the balance',
   'bank.token.note': 'Look up the balance at the end of a day in the wallet. A second officer does the same.',

@@ -11,7 +11,7 @@ from node.client.directory_calls import read_calls
 from node.client.errors import Refused
 from node.client.reader import Reader
 from protocol.codec import Value
-from protocol.contracts.bank.contract import CONTRACT as BANK
+from protocol.contracts.bank.contract import VERSION_2 as BANK
 from protocol.contracts.bank.errors import BankError
 from protocol.contracts.directory.contract import CONTRACT as DIRECTORY
 from protocol.params import TX_GAS_MAX
@@ -42,6 +42,23 @@ def fetch_batch(officer: Reader, method: str, **params: Any) -> dict[str, Any]:
             break
         batch["lines"] += [] if page is None else page["lines"]
     return batch
+
+
+def fetch_comparison(officer: Reader, **params: Any) -> dict[str, Any]:
+    """Return what `bank_compareStatement` finds, with all rows of both lists."""
+    found: dict[str, Any] = {}
+    offset = 0
+    while not found or offset < max(found["discrepancyCount"], found["unpostedCount"]):
+        answer = officer.call("bank_compareStatement", **params, offset=offset)
+        params["ticket"], page = answer["ticket"], answer["comparison"]
+        if page is None:
+            time.sleep(_BUSY_SECONDS)
+            continue
+        found = page | {name: found.get(name, []) + page[name] for name in ("discrepancies", "unposted")}
+        if not (rows := max(len(page["discrepancies"]), len(page["unposted"]))):
+            break
+        offset += rows
+    return found
 
 
 def read_prepared(

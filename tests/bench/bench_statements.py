@@ -4,6 +4,7 @@
 
 The goal: 10,000 entries are posted in under 60 seconds. The bookkeeper and the treasurer sign one
 transaction each, and the node posts the parts. Of 20 entries, one buys shares and one matches nothing.
+A supervisor then compares the last day, the last two and all four with their own download.
 """
 
 import sys
@@ -52,6 +53,20 @@ def sign_twice(clerk, treasurer, data):
     return filed - began, time.perf_counter() - filed
 
 
+def compare_days(supervisor, gateway, data):
+    """Return the gateway's CPU time for comparing the last days of a statement, as a line of the report."""
+    head, *rows = data.splitlines()
+    said = []
+    for days in (1, 2, 4):
+        own = rows[len(rows) * (4 - days) // 4 :]
+        files = [bank.upload_file(supervisor, b"\n".join([head, *own]))]
+        before = cpu_seconds(gateway)
+        found = bank.fetch_comparison(supervisor, account=1, files=files)
+        assert found["agrees"] and found["known"] == len(own)
+        said.append(f"{len(own):,} entries {cpu_seconds(gateway) - before:.2f} s")
+    return f"Comparison, CPU of the gateway: {', '.join(said)}"
+
+
 def measure(net, entries):
     """Import and post a statement; returns the lines of the report."""
     node = net.state.nodes[0]
@@ -70,15 +85,17 @@ def measure(net, entries):
             payments.append(time.perf_counter() - paid)
             time.sleep(PAUSE_SECONDS)
         posting = time.perf_counter() - began
-    daemon, gateway = (
-        cpu_seconds(one) - at for one, at in zip((node.daemon, node.gateway), before, strict=True)
-    )
+        daemon, gateway = (
+            cpu_seconds(one) - at for one, at in zip((node.daemon, node.gateway), before, strict=True)
+        )
+        compared = compare_days(client.account(demo_key(SUPERVISOR)), node.gateway, data)
     assert int(account["books"]) == sum(100 + at % 997 for at in range(entries))
     return [
         f"{entries:,} entries: import {filing:.1f} s, approval {approving:.1f} s, posting {posting:.1f} s",
         f"CPU: node {daemon:.1f} s, gateway {gateway:.1f} s",
         f"{len(payments)} payments: median {median(payments or [0]):.2f} s, "
         f"slowest {max(payments, default=0):.2f} s",
+        compared,
     ]
 
 

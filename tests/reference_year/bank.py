@@ -57,7 +57,9 @@ class Bank:
     def statement(self, closing):
         """Import the lines. If that is refused, they are part of the next download."""
         office = self._office
-        draft = build_batch(office.view, _ACCOUNT, self._download(closing), Payers())
+        draft = build_batch(
+            office.view, _ACCOUNT, self._download(closing), Payers(), office.today, closing.day
+        )
         if draft.gap:
             raise Refused(
                 f"The closing balance differs from the books by {self._format(draft.gap.difference)}."
@@ -76,7 +78,7 @@ class Bank:
 
     def _download(self, closing):
         if not self.lines:
-            return Download([], closing.day, closing.amount, [])
+            return Download([], closing.day, closing.day, closing.amount)
         rows = [
             f'{format_day(event.day)},{reference} line {at},"{self._format(event.amount)}"'
             for at, (event, reference) in enumerate(self.lines)

@@ -18,6 +18,7 @@ from tests.simulation.planted_ahead import AHEAD
 from tests.simulation.planted_amounts import AMOUNTS
 from tests.simulation.planted_around import AROUND
 from tests.simulation.planted_controls import CONTROLS
+from tests.simulation.planted_statements import STATEMENTS
 from tests.tiers.commit import list_changed
 
 ROOT = Path(__file__).parents[2]
@@ -33,7 +34,7 @@ COPIED = (
 )
 SINGLE_FILES = ("tests/demo_versions.py", "tests/planted_faults.py", "tests/conftest.py", "pyproject.toml")
 CHECK_SECONDS_MAX = 120
-PLANTED = (*MUTANTS, *AHEAD, *AROUND, *CONTROLS, *AMOUNTS)
+PLANTED = (*MUTANTS, *AHEAD, *AROUND, *CONTROLS, *AMOUNTS, *STATEMENTS)
 SHARDS = 10
 
 

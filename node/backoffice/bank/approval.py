@@ -58,11 +58,10 @@ def check_rows(filed: Statement, rows: Sequence[Row], download: Download) -> lis
     Raises:
         RpcFailure: statement.differs.
     """
-    entries = [entry for group in download.groups for entry in group]
-    later = sum(entry.amount for entry in entries if entry.day > filed.last_day)
+    entries, closing = download.entries, download.compute_balance(filed.last_day)
     listed = Counter((row.day, row.amount) for row in rows if not row.is_part)
     is_real = listed <= Counter((entry.day, entry.amount) for entry in entries)
-    if make_list(rows)[0] != filed.listing or not is_real or download.closing - later != filed.closing:
+    if make_list(rows)[0] != filed.listing or not is_real or closing != filed.closing:
         detail = _("The node says that they agree, but your own computer finds that they do not")
         raise RpcFailure("statement.differs", detail=detail)
     pieces = [piece for entry in entries for piece in (entry, *entry.parts)]

@@ -10,10 +10,10 @@ from dataclasses import replace as change
 from typing import Final
 
 from node.backoffice.bank.assignments import read_target
-from node.backoffice.bank.batches import Draft, Line, order_lines
+from node.backoffice.bank.batches import Draft, Known, Line, order_lines
 from node.backoffice.bank.list_files import ListFiles
 from node.backoffice.bank.matching import UNMATCHED, Match
-from node.backoffice.bank.payer_notes import read_notes
+from node.backoffice.bank.payer_notes import PayerNote, make_note, read_notes
 from node.backoffice.bank.targets import MEMBER_KINDS, SUSPENSE
 from node.backoffice.directory.reading import Files
 from node.client.json_values import to_hex
@@ -162,6 +162,16 @@ def assign_lines(view: View, draft: Draft, targets: Mapping[bytes, Target]) -> D
     lines = order_lines(view, get_linked(view, draft.account).terms.asset, lines)
     listing, parts = make_list([row for line in lines if (row := line.row) is not None])
     return change(draft, statement=replace(draft.statement, listing=listing), parts=parts, lines=lines)
+
+
+def list_notes(draft: Draft) -> list[PayerNote]:
+    """List the assigned lines first, since an approver at another node needs all of their targets."""
+    assigned = [one for one in draft.lines if one.match.rule == ASSIGNED]
+    waiting: list[Line | Known] = [*[one for one in draft.lines if one.is_unmatched], *draft.still_open]
+    return [
+        *[make_note(one.key, one.piece, one.match.target) for one in assigned],
+        *[make_note(one.key, one.piece, original=draft.originals.get(one.key, b"")) for one in waiting],
+    ]
 
 
 def list_waiting_members(view: View, draft: Draft, signers: Sequence[Address]) -> list[int]:

@@ -4,43 +4,49 @@ The list depends only on the entries and on the state of the chain, never on the
 files, so an approver gets the same root from a download of their own.
 """
 
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Iterator
-from dataclasses import dataclass
-from itertools import dropwhile, takewhile
+from dataclasses import dataclass, replace
 from typing import Final, NamedTuple
 
+from node.backoffice.bank.comparison import Comparison, Discrepancy, New, compare
+from node.backoffice.bank.corrections import needs_correction
 from node.backoffice.bank.downloads import Download
-from node.backoffice.bank.matching import Match, Matcher
+from node.backoffice.bank.matching import Match, Matcher, list_open_items
+from node.backoffice.bank.originals import find_originals
+from node.backoffice.bank.payer_notes import PayerNotes
 from node.backoffice.bank.payers import Payers
-from node.backoffice.bank.pieces import Piece, refuse_statement
-from node.backoffice.bank.posting_order import SAVING_KINDS, list_places
+from node.backoffice.bank.periods import (
+    check_coverage,
+    check_whole_day,
+    describe_other_accounts,
+    ends_within_day,
+    find_reconciled_day,
+)
+from node.backoffice.bank.pieces import Piece
+from node.backoffice.bank.posted import Posted, find_entry
+from node.backoffice.bank.posting_order import list_places
 from node.backoffice.bank.targets import SUSPENSE, find_holder
-from node.common.i18n.message import _
+from node.common.i18n.message import Message, _
 from node.common.journal.postings import format_day
 from protocol.contracts.assets.bank_accounts import compute_books_on, list_days_after
-from protocol.contracts.bank.corrections import is_standing
 from protocol.contracts.bank.keys import key_by_receipt, walk_positions, walk_successors
 from protocol.contracts.bank.lists import Part, make_list
-from protocol.contracts.bank.reconciled_days import list_reconciled_days
 from protocol.contracts.bank.records import (
-    ENTRIES,
-    ENTRIES_BY_DAY,
+    DAYS_AHEAD_MAX,
     RECONCILIATIONS,
     AccountKind,
     Row,
     Statement,
-    Target,
     TargetKind,
     get_linked,
     list_entry_items,
 )
+from protocol.contracts.ledger.chart import Chart
 from protocol.vm.view import View
 
 _UNDECIDED: Final = Match(SUSPENSE, "undecided")
 _SPLIT: Final = Match(SUSPENSE, "parts")
-_UNNAMED: Final = (TargetKind.SUSPENSE, TargetKind.TRANSIT, TargetKind.REVERSAL)
-"""Targets that follow from the state of the books, and not from what an entry says."""
 
 
 class Line(NamedTuple):
@@ -65,7 +71,7 @@ class Line(NamedTuple):
 
 
 class Known(NamedTuple):
-    """An entry that a connector has posted, as the statement has it."""
+    """An entry that has been posted, as the statement has it."""
 
     key: bytes
     piece: Piece
@@ -86,9 +92,12 @@ class Draft:
 
     Args:
         left_out: entries up to the start day, after the last day, or of a last day that is incomplete.
-        still_open: entries of a connector that wait in suspense.
+        still_open: posted entries that wait in suspense, and have no note yet.
         misdirected: entries that a connector has credited to another member than their reference names.
         is_needed: it has new entries, or reconciles a later day than the last batch.
+        discrepancies: posted entries that the download lacks or lists differently.
+        to_correct: those of them that must be moved or withdrawn before anybody signs the batch.
+        originals: the key of the entry that an unmatched debit seems to reverse, by the debit's key.
     """
 
     account: int
@@ -101,53 +110,73 @@ class Draft:
     misdirected: list[Known]
     gap: Gap | None
     is_needed: bool
+    discrepancies: list[Discrepancy]
+    to_correct: list[Discrepancy]
+    originals: dict[bytes, bytes]
+    warnings: list[Message]
 
 
 def build_batch(
-    view: View, account: int, download: Download, payers: Payers, until: int | None = None, today: int = 0
+    view: View,
+    account: int,
+    download: Download,
+    payers: Payers,
+    today: int,
+    until: int | None = None,
+    notes: PayerNotes | None = None,
 ) -> Draft:
-    """Build the batch of a download, or of its days up to `until`.
-
-    Args:
-        today: days before it are complete, so a batch without entries may still be needed to reconcile them.
+    """Build the batch of a download's days up to `until`, or else up to the last one that is complete.
 
     Raises:
         RpcFailure: statement.refused.
     """
-    builder = _Builder(view, account, payers)
-    linked, last_day = builder.linked, min(download.last_day, until or download.last_day)
-    if builder.count_posted(last_day) > builder.count_known(download.groups, last_day):
-        last_day -= 1
-    if last_day <= linked.terms.start_day:
-        start = format_day(linked.terms.start_day)
-        raise refuse_statement(
-            "days", _("The statement has no whole day after the start day, {day}", day=start)
-        )
-    groups = [group for group in download.groups if linked.terms.start_day < group[0].day <= last_day]
-    later = sum(one.amount for group in download.groups for one in group if one.day > last_day)
-    lines = order_lines(view, linked.terms.asset, builder.match(groups))
+    builder, notes = _Builder(view, account, payers), notes or PayerNotes(None)
+    linked, comparison = builder.linked, compare(builder.matcher, download, notes, today + DAYS_AHEAD_MAX)
+    last_day, warnings = _choose_last_day(download, comparison, today, until)
+    check_whole_day(download, linked.terms.start_day, last_day)
+    warnings += [*check_coverage(view, account, download, last_day), *describe_other_accounts(download)]
+    known = [(posted, piece) for posted, piece in comparison.known if piece.day <= last_day]
+    matched = builder.match([one for one in comparison.new if one.piece.day <= last_day])
+    lines = order_lines(view, linked.terms.asset, matched)
     listing, parts = make_list([row for line in lines if (row := line.row) is not None])
     amounts = [line.piece.amount for line in lines if not line.is_part]
-    closing = download.closing - later
+    closing = download.compute_balance(last_day)
     difference = closing - compute_books_on(view, linked.terms.asset, linked.holder, last_day) - sum(amounts)
     credits_, debits = sum(one for one in amounts if one > 0), -sum(one for one in amounts if one < 0)
-    newest = RECONCILIATIONS.get(view, RECONCILIATIONS.key(account))
-    is_changed = newest is not None and newest.day == last_day and newest.difference != difference
-    reconciled = dict(list_reconciled_days(view, linked.terms.asset)).get(account, last_day)
-    is_completed = newest is not None and newest.day == last_day and reconciled < min(last_day, today - 1)
-    taken = sum(map(len, groups))
+    discrepancies = [one for one in comparison.discrepancies if one.first_day <= last_day]
+    discrepancies.sort(key=lambda one: (one.kind == "unconfirmed", one.first_day))
+    to_correct = [one for one in discrepancies if needs_correction(view, one, today)]
+    has_gap, unnoted = difference and not to_correct, builder.list_unnoted(known, notes)
     return Draft(
         account,
         Statement(listing, (), credits_, debits, last_day, closing, difference),
         parts,
         lines,
-        taken - len(amounts),
-        sum(map(len, download.groups)) - taken,
-        builder.still_open,
-        builder.misdirected,
-        Gap(builder.find_first_difference(download, lines, last_day), difference) if difference else None,
-        bool(lines) or newest is None or newest.day < last_day or is_changed or is_completed,
+        len(known),
+        len(download.entries) - len(known) - len(amounts),
+        unnoted,
+        builder.list_misdirected(known),
+        Gap(builder.find_first_difference(download, lines, last_day), difference) if has_gap else None,
+        bool(lines or to_correct) or builder.reconciles_more(last_day, difference, today),
+        discrepancies,
+        to_correct,
+        builder.find_originals(lines, known, unnoted, notes),
+        warnings,
     )
+
+
+def _choose_last_day(
+    download: Download, comparison: Comparison, today: int, until: int | None
+) -> tuple[int, list[Message]]:
+    if until is not None or download.last_day >= today:
+        return min(download.last_day, today - 1 if until is None else until), []
+    if not ends_within_day(download, comparison):
+        return download.last_day, []
+    text = _(
+        "{day} is left out, because the files lack entries that the books have for it. If you downloaded "
+        "them after that day, give it as the last day (--until) to see those entries."
+    )
+    return download.last_day - 1, [text(day=format_day(download.last_day))]
 
 
 def order_lines(view: View, asset: int, lines: list[Line]) -> list[Line]:
@@ -156,139 +185,109 @@ def order_lines(view: View, asset: int, lines: list[Line]) -> list[Line]:
     return [lines[at] for at in list_places(view, asset, rows)]
 
 
-class _New(NamedTuple):
-    key: bytes
-    piece: Piece
-    is_decided: bool = True
-
-
 class _Builder:
     def __init__(self, view: View, account: int, payers: Payers) -> None:
         self.view, self.account, self.linked = view, account, get_linked(view, account)
         self.matcher = Matcher(view, account, payers)
         self.is_bank = self.linked.terms.kind == AccountKind.BANK
-        self.still_open: list[Known] = []
-        self.misdirected: list[Known] = []
 
-    def count_posted(self, day: int) -> int:
-        found = ENTRIES.scan_index(self.view, ENTRIES_BY_DAY, self.account, day)
-        return sum(is_standing(self.view, self.account, parts[-1]) for parts in found)
-
-    def count_known(self, groups: list[list[Piece]], day: int) -> int:
-        return sum(min(len(self._list_posted(one[0])), len(one)) for one in groups if one[0].day == day)
-
-    def match(self, groups: list[list[Piece]]) -> list[Line]:
+    def match(self, entries: list[New]) -> list[Line]:
         """Match the new entries day by day. Within a day, what can be reversed or returned comes first."""
-        new = [one for group in groups for one in self._choose_new(group)]
+        new, matcher = list(self._give_keys(entries)), self.matcher
         # Equal entries of a bank keep the order of their keys, so that an interrupted batch leaves no hole.
-        new.sort(key=lambda one: b"" if self.is_bank else one.key)
-        new.sort(key=lambda one: (one.piece.day, one.piece.is_reversal, one.piece.amount))
+        new.sort(key=lambda one: b"" if self.is_bank else one[0])
+        new.sort(key=lambda one: (one[1].piece.day, one[1].piece.is_reversal, one[1].piece.amount))
         lines = []
-        for key, piece, is_decided in new:
+        for key, (piece, is_decided) in new:
             if not is_decided:
                 lines.append(Line(key, piece, _UNDECIDED))
-            elif self._is_split(piece):
-                parts = sorted(piece.parts, key=lambda part: (part.amount, self._name(part)))
+            elif matcher.is_split(piece):
+                parts = sorted(piece.parts, key=lambda part: (part.amount, matcher.name(part)))
                 lines.append(Line(key, piece, _SPLIT))
-                lines += [Line(key, part, self.matcher.match(part, key), is_part=True) for part in parts]
+                lines += [Line(key, part, matcher.match(part, key), is_part=True) for part in parts]
             else:
-                lines.append(Line(key, piece, self.matcher.match(piece, key)))
+                shown = replace(piece, text=f"{piece.details} {piece.text}".strip()) if piece.parts else piece
+                lines.append(Line(key, shown, matcher.match(piece, key)))
         return lines
 
-    def _is_split(self, piece: Piece) -> bool:
-        """Parts stay together if they name nothing, or have both signs, which the chain cannot split."""
-        parts = piece.parts
-        is_one_sided = all((part.amount > 0) == (piece.amount > 0) for part in parts)
-        return is_one_sided and any(
-            part.references or self.matcher.identify(part) != SUSPENSE for part in parts
-        )
+    def _give_keys(self, entries: list[New]) -> Iterator[tuple[bytes, New]]:
+        groups = defaultdict[tuple[int, int, str], list[New]](list)
+        for one in entries:
+            groups[one.piece.day, one.piece.amount, "" if self.is_bank else one.piece.receipt].append(one)
+        for (day, amount, receipt), group in groups.items():
+            keys = (
+                walk_positions(day, amount)
+                if self.is_bank
+                else walk_successors(key_by_receipt(receipt, amount))
+            )
+            if len(group) > 1:
+                # Every copy gives them the same keys, so the approver sees each target beside its text.
+                group.sort(key=lambda one: (self.matcher.order(one.piece), one.piece.party, one.piece.text))
+            free = (key for key in keys if find_entry(self.view, self.account, key) is None)
+            yield from [(next(free), one) for one in group]
 
-    def _list_posted(self, piece: Piece) -> list[bytes]:
-        """List the keys that the chain has for entries like this one, without those that were withdrawn."""
-        keys = takewhile(self._is_taken, self._walk_keys(piece))
-        return [key for key in keys if is_standing(self.view, self.account, key)]
+    def reconciles_more(self, last_day: int, difference: int, today: int) -> bool:
+        """Return whether a batch without entries would add a day, complete one, or change the difference."""
+        newest = RECONCILIATIONS.get(self.view, RECONCILIATIONS.key(self.account))
+        if newest is None or newest.day != last_day:
+            return newest is None or newest.day < last_day
+        is_completed = find_reconciled_day(self.view, self.account) < min(last_day, today - 1)
+        return is_completed or newest.difference != difference
 
-    def _walk_keys(self, piece: Piece) -> Iterator[bytes]:
-        if self.is_bank:
-            return walk_positions(piece.day, piece.amount)
-        return walk_successors(key_by_receipt(piece.receipt, piece.amount))
+    def list_unnoted(self, known: list[tuple[Posted, Piece]], notes: PayerNotes) -> list[Known]:
+        """List the posted entries that wait in suspense without a note of what the bank says of them."""
+        classes = (Chart.UNEXPLAINED_DEBITS, Chart.UNIDENTIFIED_RECEIPTS) if known else ()
+        waiting = {
+            item.key: (number, item)
+            for one in classes
+            for number, item in list_open_items(self.view, self.linked.terms.asset, one)
+            if item.account == self.account and item.target.kind == TargetKind.SUSPENSE
+        }
+        return [
+            Known(key, piece, waiting[key][0], 0)
+            for (key, entry), piece in known
+            if key in waiting and not (entry.batch and notes.find(waiting[key][1]))
+        ]
 
-    def _is_taken(self, key: bytes) -> bool:
-        return ENTRIES.get(self.view, ENTRIES.key(self.account, key)) is not None
+    def list_misdirected(self, known: list[tuple[Posted, Piece]]) -> list[Known]:
+        """List a connector's credits that another member has got than their reference names."""
+        return [
+            Known(key, piece, number, item.member)
+            for (key, entry), piece in known
+            if not entry.batch
+            and (named := find_holder(self.view, self.linked.terms.asset, self.matcher.identify(piece)))
+            for number, item in list_entry_items(self.view, self.account, key)
+            if item.amount > 0 and item.member not in (0, named)
+        ]
 
-    def _choose_new(self, group: list[Piece]) -> list[_New]:
-        first, posted = group[0], self._list_posted(group[0])
-        keys = dropwhile(self._is_taken, self._walk_keys(first))
-        if not self.is_bank:
-            if posted:
-                self._compare(posted[0], first)
-            return [] if posted else [_New(next(keys), first)]
-        if len(posted) >= len(group):
-            return []
-        # Equal entries get the same keys from every copy, so the approver sees each target beside its text.
-        group = sorted(group, key=lambda piece: (piece.party, piece.text))
-        left, wanted = sorted(group, key=self._order) if len(group) > 1 else group, len(group) - len(posted)
-        if posted:
-            left = self._drop_known(left, posted)
-        is_decided = len(left) == wanted or len(set(map(self._order, left))) == 1
-        return [_New(key, piece, is_decided) for key, piece in zip(keys, left[:wanted], strict=False)]
-
-    def _drop_known(self, group: list[Piece], posted: list[bytes]) -> list[Piece]:
-        """Drop an entry for each match on record."""
-        entries = [ENTRIES.get(self.view, ENTRIES.key(self.account, key)) for key in posted]
-        recorded, left = Counter([_name_target(entry.match) for entry in entries if entry]), []
-        for piece in group:
-            name = _name_target(SUSPENSE) if piece.is_reversal else self._name(piece)
-            if recorded[name]:
-                recorded[name] -= 1
-            else:
-                left.append(piece)
-        return left
-
-    def _name(self, piece: Piece) -> tuple[int, int]:
-        return _name_target(SUSPENSE if self._is_split(piece) else self.matcher.identify(piece))
-
-    def _order(self, piece: Piece) -> tuple[object, ...]:
-        parts = (
-            sorted([(part.amount, self._name(part)) for part in piece.parts]) if self._is_split(piece) else []
-        )
-        reversed_references = sorted(map(str, piece.references)) if piece.is_reversal else []
-        name = self._name(piece)
-        return piece.is_reversal, name[0] in SAVING_KINDS, name, tuple(parts), tuple(reversed_references)
-
-    def _compare(self, key: bytes, piece: Piece) -> None:
-        """Hold what a connector has done with an entry against what the statement says."""
-        entry = ENTRIES.get(self.view, ENTRIES.key(self.account, key))
-        if entry is None or entry.batch:
-            return
-        named = find_holder(self.view, self.linked.terms.asset, self.matcher.identify(piece))
-        for number, item in list_entry_items(self.view, self.account, key):
-            if item.is_open:
-                self.still_open.append(Known(key, piece, number, 0))
-            elif named and item.amount > 0 and item.member not in (0, named):
-                self.misdirected.append(Known(key, piece, number, item.member))
+    def find_originals(
+        self, lines: list[Line], known: list[tuple[Posted, Piece]], unnoted: list[Known], notes: PayerNotes
+    ) -> dict[bytes, bytes]:
+        whole = [line for line in lines if not line.is_part]
+        waiting: list[Line | Known] = [*[line for line in whole if line.is_unmatched], *unnoted]
+        debits = [(one.key, one.piece) for one in waiting if one.piece.amount < 0]
+        taken = {line.match.target.original for line in lines}
+        listed = [*[(posted.key, piece) for posted, piece in known], *[(one.key, one.piece) for one in whole]]
+        listed = [(key, piece) for key, piece in listed if key not in taken]
+        found = find_originals(self.view, self.account, debits, listed, notes) if debits else {}
+        return {key: original for key, original in found.items() if original not in taken}
 
     def find_first_difference(self, download: Download, lines: list[Line], last_day: int) -> int:
         """Return the first day on which the books, with the new entries, may differ from the bank."""
         view, terms, holder = self.view, self.linked.terms, self.linked.holder
-        moved = Counter(
-            {day: row.net for day, row in list_days_after(view, terms.asset, holder, terms.start_day)}
-        )
+        start = max(terms.start_day, download.first_day - 1)
+        moved = Counter({day: row.net for day, row in list_days_after(view, terms.asset, holder, start)})
         for line in lines:
             moved[line.piece.day] += 0 if line.is_part else line.piece.amount
-        banks = {day: balance for day, balance in download.balances if terms.start_day <= day <= last_day}
+        banks = {day: balance for day, balance in download.balances if start <= day <= last_day}
         newest = RECONCILIATIONS.get(view, RECONCILIATIONS.key(self.account))
         agreed = newest.day if newest is not None and not newest.difference else terms.start_day
-        books, is_told = compute_books_on(view, terms.asset, holder, terms.start_day), False
+        books, is_told = compute_books_on(view, terms.asset, holder, start), False
         for day in sorted({*moved, *banks}):
             books += moved[day]
             if day in banks and banks[day] != books:
-                is_own_day = any(group[0].day == day for group in download.groups) or moved[day]
+                is_own_day = any(entry.day == day for entry in download.entries) or moved[day]
                 return day if is_told and is_own_day else min(day, agreed + 1)
             if day in banks:
                 agreed, is_told = day, True
         return last_day
-
-
-def _name_target(target: Target) -> tuple[int, int]:
-    return (TargetKind.SUSPENSE, 0) if target.kind in _UNNAMED else (target.kind, target.number)

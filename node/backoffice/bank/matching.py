@@ -1,15 +1,18 @@
 """The matching rules. The first one that fits an entry, or a part of one, decides where its money goes."""
 
-import unicodedata
 from collections import defaultdict
 from collections.abc import Callable
 from functools import cached_property
 from typing import Final, NamedTuple
 
+from node.backoffice.bank.marks import fold, list_marks
 from node.backoffice.bank.payers import Payers
 from node.backoffice.bank.pieces import Piece
+from node.backoffice.bank.posted import find_entry
+from node.backoffice.bank.posting_order import SAVING_KINDS
 from node.backoffice.bank.targets import SUSPENSE, find_holder
-from protocol.contracts.bank.keys import key_by_receipt
+from protocol.contracts.bank.corrections import is_standing
+from protocol.contracts.bank.keys import key_by_receipt, walk_successors
 from protocol.contracts.bank.payout_entries import may_fit
 from protocol.contracts.bank.payout_records import list_under_way
 from protocol.contracts.bank.payroll_records import REMITTANCES, REVERSIBLE
@@ -34,7 +37,6 @@ from protocol.vm.view import View
 TRANSIT_DAYS_MAX: Final = 7
 """An entry clears an item in transit that is at most so many days older."""
 _PAYOUT_LETTERS: Final = "PB"
-_NO_RECEIPT: Final = ("NONREF", "NOTPROVIDED")
 
 
 class Match(NamedTuple):
@@ -45,6 +47,7 @@ class Match(NamedTuple):
 
 
 UNMATCHED: Final = Match(SUSPENSE, "none")
+UNNAMED: Final[tuple[int, int]] = (TargetKind.SUSPENSE, 0)
 
 
 class _Original(NamedTuple):
@@ -74,7 +77,7 @@ class Matcher:
         if not piece.is_reversal:
             original = _Original(piece.day, key)
             self._originals[found.target, piece.amount].append(original)
-            for mark in _list_marks(piece, with_payer=found.target == SUSPENSE):
+            for mark in list_marks(piece, with_payer=found.target == SUSPENSE):
                 self._by_mark[*mark, piece.amount].append((found.target, original))
         return found
 
@@ -82,6 +85,29 @@ class Matcher:
         """Return the target that an entry names by itself, whatever has been posted before it."""
         rules = (_match_payout, _match_reference, _match_payer, _match_account_rule)
         return next(filter(None, (rule(self, piece) for rule in rules)), UNMATCHED).target
+
+    def is_split(self, piece: Piece) -> bool:
+        """Parts stay together if they name nothing, or have both signs, which the chain cannot split."""
+        parts = piece.parts
+        is_one_sided = all((part.amount > 0) == (piece.amount > 0) for part in parts)
+        return is_one_sided and any(part.references or self.identify(part) != SUSPENSE for part in parts)
+
+    def name(self, piece: Piece) -> tuple[int, int]:
+        """Return the kind and number of what an entry names as a whole."""
+        return name_target(SUSPENSE if self.is_split(piece) else self.identify(piece))
+
+    def order(self, piece: Piece) -> tuple[object, ...]:
+        """Return the place of an entry among equal ones. Entries with the same place are posted alike."""
+        parts = [(part.amount, self.name(part)) for part in piece.parts] if self.is_split(piece) else []
+        reversed_references = sorted(map(str, piece.references)) if piece.is_reversal else []
+        name = self.name(piece)
+        return (
+            piece.is_reversal,
+            name[0] in SAVING_KINDS,
+            name,
+            tuple(sorted(parts)),
+            tuple(reversed_references),
+        )
 
     def take_original(self, target: Target, amount: int, day: int) -> bytes | None:
         """Return the key of the newest unreversed entry that brought an amount to a target, only once."""
@@ -97,7 +123,7 @@ class Matcher:
 
     def take_marked_original(self, reversal: Piece) -> tuple[Target, bytes] | None:
         """Return the only earlier entry of this statement that has a reversal's bank reference or payer."""
-        for mark in _list_marks(reversal, with_payer=True):
+        for mark in list_marks(reversal):
             fitting = [
                 (target, one)
                 for target, one in self._by_mark[*mark, -reversal.amount]
@@ -160,11 +186,11 @@ class Matcher:
                 self._originals[item.target, item.amount].insert(0, _Original(item.day, item.key))
 
 
-def _list_marks(piece: Piece, *, with_payer: bool) -> list[tuple[str, str]]:
-    """List what a reversal may have in common with its original, besides a payment reference."""
-    marks = {"receipt": "" if piece.receipt.upper() in _NO_RECEIPT else piece.receipt}
-    marks |= {"account": piece.party_account, "party": piece.party} if with_payer else {}
-    return [(kind, _fold(text)) for kind, text in marks.items() if text.strip()]
+def name_target(target: Target) -> tuple[int, int]:
+    """Return the kind and number of a target, or `UNNAMED` if it follows only from the state of the books."""
+    kind = (target.sub or target.kind) if target.kind == TargetKind.REVERSAL else target.kind
+    is_unnamed = kind in (TargetKind.SUSPENSE, TargetKind.TRANSIT, TargetKind.REVERSAL)
+    return UNNAMED if is_unnamed else (kind, target.number)
 
 
 def list_open_items(view: View, asset: int, account_class: int) -> list[tuple[int, Item]]:
@@ -178,10 +204,12 @@ def _match_reversal(matcher: Matcher, piece: Piece) -> Match | None:
     if not piece.is_reversal or _match_payout(matcher, piece):
         return None
     if piece.linked_receipt and matcher.terms.kind != AccountKind.BANK:
-        key = key_by_receipt(piece.linked_receipt, -piece.amount)
-        if key in matcher.keys or ENTRIES.get(matcher.view, ENTRIES.key(matcher.account, key)) is not None:
-            return Match(Target(TargetKind.REVERSAL, original=key), "reversal")
-        return UNMATCHED
+        keys = walk_successors(key_by_receipt(piece.linked_receipt, -piece.amount))
+        for key in keys:  # An entry that was moved stands under a later key.
+            if key in matcher.keys or is_standing(matcher.view, matcher.account, key):
+                return Match(Target(TargetKind.REVERSAL, original=key), "reversal")
+            if find_entry(matcher.view, matcher.account, key) is None:
+                return UNMATCHED
     target = matcher.identify(make_opposite(piece))
     if target != SUSPENSE:
         return _reverse(target, matcher.take_original(target, -piece.amount, piece.day)) or UNMATCHED
@@ -250,10 +278,10 @@ def _match_payer(matcher: Matcher, piece: Piece) -> Match | None:
 
 
 def _match_account_rule(matcher: Matcher, piece: Piece) -> Match | None:
-    text = _fold(f"{piece.party} {piece.text}") if matcher.terms.rules else ""
+    text = fold(f"{piece.party} {piece.text}") if matcher.terms.rules else ""
     for rule in matcher.terms.rules:
         is_small = abs(piece.amount) <= rule.maximum
-        if is_small and rule.is_credit == (piece.amount > 0) and _fold(rule.text) in text:
+        if is_small and rule.is_credit == (piece.amount > 0) and fold(rule.text) in text:
             is_transit = rule.class_ == Chart.IN_TRANSIT
             return Match(Target(TargetKind.TRANSIT) if is_transit else _general(rule.class_), "rule")
     return Match(_general(Chart.EXPENSES), "charge") if piece.is_charge else None
@@ -261,11 +289,6 @@ def _match_account_rule(matcher: Matcher, piece: Piece) -> Match | None:
 
 def _general(account_class: int) -> Target:
     return Target(TargetKind.GENERAL, int(account_class))
-
-
-def _fold(text: str) -> str:
-    """Leave out case and spaces, since each format breaks its lines elsewhere."""
-    return "".join(unicodedata.normalize("NFKC", text).casefold().split())
 
 
 RULES: Final[tuple[Callable[[Matcher, Piece], Match | None], ...]] = (

@@ -11,10 +11,11 @@ from typing import Final
 import msgspec
 
 from node.backoffice.bank.pieces import Piece
+from node.backoffice.bank.posted import find_entry, find_moved_item
 from node.backoffice.directory.drafts import Draft, draft_document
 from node.backoffice.directory.items import ATTACHMENT_BYTES_MAX, Document
 from node.backoffice.directory.reading import Files, find_document
-from protocol.contracts.bank.records import BATCHES, ENTRIES, FILES_MAX, STATEMENTS, Item, Target
+from protocol.contracts.bank.records import BATCHES, FILES_MAX, STATEMENTS, Item, Target
 from protocol.contracts.directory.records import COOP, EntryKind
 from protocol.crypto import sha256
 from protocol.vm.records import shape_of
@@ -25,11 +26,16 @@ STATEMENT_FILES_MAX: Final = FILES_MAX // 2
 FIELD_CHARS_MAX: Final = 300
 """Of a longer name or text, the beginning is kept."""
 _BATCHES_SEARCHED: Final = 3
-"""For the text of a connector's entry: the first statements that reach its day."""
+"""For the text of an entry whose own batch has none: the first later statements that reach its day."""
 
 
 class PayerNote(msgspec.Struct, frozen=True, array_like=True):
-    """What a statement says of an entry, or of one of its parts."""
+    """What a statement says of an entry, or of one of its parts.
+
+    Args:
+        receipt: the bank's own reference.
+        original: the key of the earlier entry that it seems to reverse.
+    """
 
     key: bytes
     amount: int
@@ -37,6 +43,8 @@ class PayerNote(msgspec.Struct, frozen=True, array_like=True):
     party_account: str
     text: str
     assigned: tuple[int, int, int, bytes] | None = None
+    receipt: str = ""
+    original: bytes = b""
 
     def read_target(self) -> Target | None:
         """Return the target to which the maker has assigned the entry, if it is a valid one."""
@@ -50,18 +58,20 @@ def name_files(digests: Sequence[bytes]) -> tuple[bytes, ...]:
     return tuple(digests) if len(digests) <= STATEMENT_FILES_MAX else (sha256(b"".join(sorted(digests))),)
 
 
-def make_note(key: bytes, piece: Piece, target: Target | None = None) -> PayerNote:
+def make_note(key: bytes, piece: Piece, target: Target | None = None, original: bytes = b"") -> PayerNote:
     """Return the note of an entry, with the target to which the maker assigns it."""
     party, account, text = (one[:FIELD_CHARS_MAX] for one in (piece.party, piece.party_account, piece.text))
     assigned = None if target is None else (int(target.kind), target.number, int(target.sub), target.original)
-    return PayerNote(key, piece.amount, party, account, text, assigned)
+    return PayerNote(
+        key, piece.amount, party, account, text, assigned, piece.receipt[:FIELD_CHARS_MAX], original
+    )
 
 
 def draft_notes(notes: Iterable[PayerNote]) -> Draft:
     """Draft the attachments for some notes. What does not fit into eight is left out."""
     pages = [bytearray()]
     for note in notes:
-        if note.party or note.party_account or note.text or note.assigned:
+        if note.party or note.party_account or note.text or note.assigned or note.receipt:
             line = msgspec.json.encode(note) + b"\n"
             if len(pages[-1]) + len(line) > ATTACHMENT_BYTES_MAX:
                 pages.append(bytearray())
@@ -77,27 +87,33 @@ class PayerNotes:
     def __init__(self, files: Files | None) -> None:
         self._files = files
         self._by_batch: dict[int, dict[bytes, list[PayerNote]]] = {}
-        self._later: dict[tuple[int, int], list[int]] = {}
+        self._later: dict[tuple[int, int, int], list[int]] = {}
 
     def find(self, item: Item) -> list[PayerNote]:
         """Return the notes of an item's entry: one, or one for each unmatched part."""
         if self._files is None or not item.key:
             return []
-        entry = ENTRIES.get(self._files.view, ENTRIES.key(item.account, item.key))
-        batches = [entry.batch] if entry and entry.batch else self._list_later(self._files, item)
-        return next(filter(None, (self._load(self._files, batch).get(item.key) for batch in batches)), [])
+        files, entry = self._files, find_entry(self._files.view, item.account, item.key)
+        if entry and entry.batch and (found := self._load(files, entry.batch).get(item.key)):
+            return found
+        before = find_moved_item(files.view, item.account, item.key)
+        if before is not None and (found := self.find(before)):
+            return found
+        # What a connector has posted, or officers have reopened, gets its note from a later statement.
+        later = self._list_later(files, item) if item.is_open or not (entry and entry.batch) else []
+        return next(filter(None, (self._load(files, batch).get(item.key) for batch in later)), [])
 
     def _list_later(self, files: Files, item: Item) -> list[int]:
-        if (name := (item.account, item.day)) not in self._later:
+        if (name := (item.account, item.day, item.posted)) not in self._later:
             view = files.view
             later = (
                 STATEMENTS.parts(key)[0]
                 for key, row in STATEMENTS.scan(view)
                 if row.statement.last_day >= item.day
             )
-            own = (
-                n for n in later if (row := BATCHES.get(view, BATCHES.key(n))) and row.subject == item.account
-            )
+            batches = ((n, BATCHES.get(view, BATCHES.key(n))) for n in later)
+            since = item.posted if item.is_open else 0
+            own = (n for n, row in batches if row and row.subject == item.account and row.day >= since)
             self._later[name] = list(islice(own, _BATCHES_SEARCHED))
         return self._later[name]
 

@@ -5,7 +5,7 @@ from dataclasses import dataclass, replace
 from datetime import date
 from decimal import Decimal
 
-from node.client.statements.model import Entry, Part, minor_units
+from node.client.statements.model import Entry, Part, format_decimal, minor_units
 from node.common.i18n.message import Message, _
 from node.common.rpc_errors import RpcFailure
 from protocol.contracts.bank.references import Reference, parse_reference
@@ -20,6 +20,7 @@ class Piece:
     Args:
         receipt: the provider's own number of the entry.
         linked_receipt: of the payment that it reverses, or that it is the charge for.
+        details: its parts in words, for the officer who has to split it.
     """
 
     day: int
@@ -33,6 +34,7 @@ class Piece:
     party_account: str = ""
     text: str = ""
     parts: tuple["Piece", ...] = ()
+    details: str = ""
 
 
 def refuse_statement(problem: str, detail: Message) -> RpcFailure:
@@ -89,4 +91,6 @@ def make_piece(entry: Entry, decimals: int) -> Piece:
     quoted = Counter(one for part in parts for one in set(part.references))
     # What only some of its parts quote says nothing about the whole.
     references = tuple([one for one in entry.references if quoted[one] in (0, len(parts))])
-    return convert(replace(entry, references=references), tuple(map(convert, parts)))
+    piece = convert(replace(entry, references=references), tuple(map(convert, parts)))
+    described = (" ".join(filter(None, (format_decimal(one.amount), one.party, one.text))) for one in parts)
+    return replace(piece, details="; ".join(described)) if parts else piece

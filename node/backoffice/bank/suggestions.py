@@ -3,8 +3,10 @@
 import re
 from collections import defaultdict
 from collections.abc import Iterator
+from itertools import islice
 from typing import Final, NamedTuple
 
+from node.backoffice.bank.originals import find_reversible, walk_equal
 from node.backoffice.bank.payer_notes import PayerNote
 from node.backoffice.bank.payers import Payers
 from node.backoffice.bank.targets import find_holder
@@ -24,12 +26,11 @@ _MEMBER_NUMBER: Final = re.compile(
 
 
 class Suggestion(NamedTuple):
-    """A possible target, and the reason: statement, reference, account, phone, name, number,
-    transit or payout.
-    """
+    """A possible target, and the reason. `item` is the one that a reversal would take back."""
 
     target: Target
     reason: str
+    item: int = 0
 
 
 class AwaitedDebits:
@@ -69,7 +70,25 @@ def suggest(
     if item.target.kind == TargetKind.SUSPENSE and item.amount > 0 and find_holder(view, item.asset, typed):
         found.setdefault(typed, "number")
     found |= {Target(TargetKind.TRANSIT, number): "transit" for number in opposite[:SUGGESTIONS_MAX]}
-    return [Suggestion(*one) for one in found.items()][:SUGGESTIONS_MAX]
+    evident, equal = _suggest_reversals(view, item, notes)
+    return [*evident, *[Suggestion(*one) for one in found.items()], *equal][:SUGGESTIONS_MAX]
+
+
+def _suggest_reversals(
+    view: View, item: Item, notes: list[PayerNote]
+) -> tuple[list[Suggestion], list[Suggestion]]:
+    """Return the credit that a debit has a bank reference or a payer in common with, or else equal ones."""
+    if item.open_class != Chart.UNEXPLAINED_DEBITS or not item.key:
+        return [], []
+
+    def reverse(reason: str, number: int, credit: Item) -> Suggestion:
+        target = Target(TargetKind.REVERSAL, credit.target.number, credit.target.kind, credit.key)
+        return Suggestion(target, reason, number)
+
+    for note in notes:
+        if evident := find_reversible(view, item, note.original):
+            return [reverse("original", *evident)], []
+    return [], [reverse("reversal", *one) for one in islice(walk_equal(view, item), SUGGESTIONS_MAX)]
 
 
 def _walk_members(note: PayerNote, payers: Payers) -> Iterator[tuple[Target, str]]:

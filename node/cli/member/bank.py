@@ -19,8 +19,10 @@ from node.cli.member.bank_options import describe_stored
 from node.cli.member.bank_output import (
     NO_ACCOUNTS,
     describe_batch,
+    describe_discrepancies,
     find_account,
     format_signed,
+    parse_day,
     parse_signed,
     shorten,
 )
@@ -54,6 +56,9 @@ def import_statement(
     accept_difference: str = "",
     dry_run: bool = False,
     assign: Annotated[tuple[str, ...], Parameter(negative="")] = (),
+    since: str = "",
+    until: str = "",
+    correct: bool = False,
 ) -> None:
     """Match the new entries of downloaded statements, and file them as a batch for a second officer.
 
@@ -68,13 +73,20 @@ def import_statement(
         dry_run: Show the matches, without signing anything.
         assign: Give an unmatched line its target, as in 6=M11; repeat it for each line. The targets are those
             of `coop bank assign`, and reverse-line:NUMBER for an earlier line.
+        since: The first day that you downloaded, if the files do not show it.
+        until: The last day to import. Default: yesterday, because today is not complete.
+        correct: File the request that moves or withdraws the posted entries which the bank has changed.
     """
     actor = open_actor()
     linked = find_account(actor.client.call("bank_listAccounts"), account)
-    params = _upload(
+    params = upload_files(
         actor, linked, files, reading_options(currency, dates, columns), closing, accept_difference
     )
+    params |= parse_period(since, until)
     batch = bank.fetch_batch(actor.signer, "bank_previewStatement", account=linked["account"], **params)
+    if correct:
+        _correct(actor, batch, dry_run)
+        return
     if assign:
         params["assignments"] = parse_assignments(batch, assign)
         batch = bank.fetch_batch(actor.signer, "bank_previewStatement", account=linked["account"], **params)
@@ -91,7 +103,7 @@ def import_statement(
         session.terminal.show(_summarise(batch), "\n".join([*lines, tr("There is nothing to import.")]))
         return
     if not batch["request"]:
-        raise _refuse_gap(actor, batch, lines)
+        raise _refuse_unsigned(actor, batch, lines)
     calls = tuple(bank.read_prepared(actor.signer, batch["calls"], batch["request"]))
     receipt = act(actor, calls, dry_run=dry_run, said="\n".join(lines))
     result = _summarise(batch) | {"batch": None if dry_run else receipt["results"][-1]}
@@ -111,6 +123,7 @@ def approve(
     closing: str = "",
     accept_difference: str = "",
     dry_run: bool = False,
+    since: str = "",
 ) -> None:
     """Build a batch again from your own download, approve it if it agrees, and post it.
 
@@ -125,6 +138,7 @@ def approve(
         closing: The bank's balance after the last entry, for files without a balance.
         accept_difference: The difference that your colleague has accepted.
         dry_run: Compare and show the matches, without signing anything.
+        since: The first day that you downloaded, if the files do not show it.
     """
     actor = open_actor()
     accounts = actor.client.call("bank_listAccounts")
@@ -132,13 +146,15 @@ def approve(
     if linked is None:
         _resume(actor, batch, [one for one in accounts if one["posting"] and not dry_run])
         return
-    params = _upload(
+    params = upload_files(
         actor, linked, files, reading_options(currency, dates, columns), closing, accept_difference
     )
+    params |= parse_period(since, "")
     built = bank.fetch_batch(actor.signer, "bank_checkStatement", request=batch, **params)
-    lines = [*describe_batch(actor.words, linked, built), tr("Your copy agrees with batch {n}.", n=batch)]
+    lines = describe_batch(actor.words, linked, built)
+    lines += [] if built.get("toCorrect") else [tr("Your copy agrees with batch {n}.", n=batch)]
     if not built["calls"]:
-        raise _refuse_gap(actor, built, lines)
+        raise _refuse_unsigned(actor, built, lines)
     item = approvals.fetch_item(actor.signer, str(batch))
     lines += _check_here(
         actor, linked, item, built, files, reading_options(currency, dates, columns), params.get("closing")
@@ -168,9 +184,9 @@ def _check_here(
         from_hex(one["row"]) for one in sorted(built["lines"], key=lambda one: one["place"]) if one["row"]
     ]
     rows = [from_value(Row, codec.decode(raw, len(raw))) for raw in raws]
-    account = Expected(
-        linked["name"], getattr(AccountKind, linked["kind"].upper()), (), currency.symbol, currency.decimals
-    )
+    terms = find_account(actor.client.call("bank_accounts")["value"], str(linked["account"]))
+    kind, numbers = getattr(AccountKind, linked["kind"].upper()), tuple(map(from_hex, terms["numbers"]))
+    account = Expected(linked["name"], kind, numbers, currency.symbol, currency.decimals)
     options = options.complete(linked.get("dates", ""), linked.get("columns", ""))
     try:
         download = read_files(
@@ -204,7 +220,7 @@ def reject(batch: int, /, *, dry_run: bool = False) -> None:
     show_receipt(act(actor, (call,), dry_run=dry_run, said=tr("You reject batch {n}.", n=batch)), actor.words)
 
 
-def _upload(
+def upload_files(
     actor: Actor,
     linked: dict[str, Any],
     files: Sequence[Path],
@@ -240,6 +256,11 @@ def _upload(
     return {"files": digests, **reading, **amounts}
 
 
+def parse_period(since: str, until: str) -> dict[str, int]:
+    """Return the params for the days that somebody has typed."""
+    return {name: parse_day(text) for name, text in (("since", since), ("until", until)) if text}
+
+
 def _read_file(path: Path) -> bytes:
     """Read at most a byte beyond the limit, which is enough for the gateway to refuse a larger file."""
     with path.open("rb") as file:
@@ -250,8 +271,27 @@ def _summarise(batch: dict[str, Any]) -> dict[str, Any]:
     return {name: value for name, value in batch.items() if name not in ("calls", "request")}
 
 
-def _refuse_gap(actor: Actor, batch: dict[str, Any], lines: list[str]) -> Failure:
+def _correct(actor: Actor, batch: dict[str, Any], dry_run: bool) -> None:
+    if not batch.get("corrections"):
+        why, do = _("no posted entry has to be corrected."), _("leave out --correct")
+        raise Failure(NOTHING_SIGNED, why, do, "cli.usage", Exit.USAGE)
+    session.terminal.note("\n".join(describe_discrepancies(actor.words, batch)))
+    calls = tuple(bank.read_prepared(actor.signer, (), batch["corrections"]))
+    show_receipt(act(actor, calls, dry_run=dry_run), actor.words)
+
+
+def _refuse_unsigned(actor: Actor, batch: dict[str, Any], lines: list[str]) -> Failure:
     session.terminal.note("\n".join(lines))
+    if count := batch.get("toCorrect"):
+        return Failure(
+            _("The books have entries that the bank does not list in this way."),
+            _("posted entries that must first be moved or withdrawn: {n:,}.", n=count),
+            _(
+                "check them at the bank, and run coop bank import with these files and --correct. Import "
+                "again when a second officer has approved that"
+            ),
+            "statement.differs",
+        )
     if (gap := batch["gap"]) is None:
         why, do = _("the books agree with the statement."), _("leave out --accept-difference")
         return Failure(NOTHING_SIGNED, why, do, "cli.usage", Exit.USAGE)
@@ -259,13 +299,13 @@ def _refuse_gap(actor: Actor, batch: dict[str, Any], lines: list[str]) -> Failur
     return Failure(
         _("After this statement, the books would differ from the bank's closing balance."),
         _(
-            "the difference is {amount}, and it begins on {day} at the earliest.",
+            "the difference is {amount}, and it may begin on {day}.",
             amount=amount,
             day=format_day(gap["day"]),
         ),
         _(
-            "import the missing days with it. If none is missing, both officers add: "
-            "--accept-difference={amount}",
+            "download from that day or earlier. As a last resort, which stops cash deposits if the bank has "
+            "less than the books, both officers add: --accept-difference={amount}",
             amount=amount.replace(",", ""),
         ),
         "bank.gap",

@@ -4,7 +4,7 @@ from typing import Any, Final
 
 from node.cli.member.actions import act, act_and_show, show_receipt
 from node.cli.member.actor import Actor, open_actor
-from node.cli.member.bank_output import format_signed, parse_signed, shorten
+from node.cli.member.bank_output import format_signed, parse_day, parse_signed, shorten
 from node.cli.member.member_session import session, tr
 from node.cli.member.moved_dates import describe_moved_dates
 from node.client import bank
@@ -13,9 +13,8 @@ from node.common.i18n.columns import line_up
 from node.common.i18n.message import _
 from node.common.i18n.shared_messages import NOTHING_SIGNED
 from node.common.journal.postings import format_day
-from node.common.parsing import normalise, parse_date
+from node.common.parsing import normalise
 from protocol.contracts.ledger.chart import Chart
-from protocol.money import days_from_date
 
 _REASONS: Final = {
     "statement": _("the approved statement"),
@@ -25,6 +24,8 @@ _REASONS: Final = {
     "name": _("the payer's name"),
     "number": _("a number in the text"),
     "transit": _("the same amount"),
+    "original": _("the same bank reference or payer"),
+    "reversal": _("the same amount"),
     "payout": _("the same amount"),
 }
 
@@ -133,6 +134,4 @@ def move_entry(item: int, day: str, /, *, dry_run: bool = False) -> None:
         day: Its new booking day, such as 2027-03-18.
         dry_run: Show what would happen, without signing or sending anything.
     """
-    date = parse_date(day)
-    number = days_from_date(date.year, date.month, date.day)
-    act_and_show([("bank.move_entry", [str(item), str(number)])], dry_run=dry_run)
+    act_and_show([("bank.move_entry", [str(item), str(parse_day(day))])], dry_run=dry_run)

@@ -12,12 +12,20 @@ from node.common.i18n.columns import line_up
 from node.common.i18n.message import _
 from node.common.journal.memo_text import format_line
 from node.common.journal.postings import format_day
-from node.common.parsing import fold_name, normalise, parse_amount
+from node.common.parsing import fold_name, normalise, parse_amount, parse_date
+from protocol.money import days_from_date
 
 MATCHED_SHOWN_MAX: Final = 200
 """Every unmatched line is shown, and --json has all lines."""
 TEXT_CHARS_MAX: Final = 48
 NO_ACCOUNTS: Final = _("No bank account is linked yet. The board decides on one: coop product new account")
+_DISCREPANCIES: Final = {
+    "missing": _("the bank does not list it"),
+    "day": _("the bank lists it on another day: {entry}"),
+    "amount": _("the bank lists another amount: {entry}"),
+    "payer": _("the bank lists another payer: {entry}"),
+    "unconfirmed": _("check the payer, since the bank's entry does not name this member: {entry}"),
+}
 
 
 def format_signed(words: CallParser, units: str | int, asset: int) -> str:
@@ -30,6 +38,12 @@ def parse_signed(words: CallParser, text: str, asset: int) -> int:
     plain, currency = normalise(text).strip().replace("\u2212", "-"), words.asset(asset)
     size = parse_amount(plain[plain[:1] in "+-" :], currency.decimals, currency.symbol, may_be_zero=True)
     return -size if plain.startswith("-") else size
+
+
+def parse_day(text: str) -> int:
+    """Read a date as a day of the chain."""
+    date = parse_date(text)
+    return days_from_date(date.year, date.month, date.day)
 
 
 def find_account(accounts: Sequence[dict[str, Any]], name: str) -> dict[str, Any]:
@@ -53,6 +67,30 @@ def _describe_match(line: dict[str, Any]) -> str:
     if line["rule"] == "assigned":
         return tr("assigned: {target}", target=line["target"]["text"])
     return tr("split into its parts") if line["rule"] == "parts" else str(line["target"]["text"])
+
+
+def describe_listed(words: CallParser, asset: int, entry: dict[str, Any]) -> str:
+    """Write an entry as a download lists it."""
+    said = (format_day(entry["day"]), format_signed(words, entry["amount"], asset))
+    return " ".join([*said, shorten(entry["party"], entry["text"])]).rstrip()
+
+
+def describe_discrepancies(words: CallParser, found: dict[str, Any]) -> list[str]:
+    """Write the warnings of a batch or a comparison, and the posted entries that its files disagree with."""
+    lines, listed = list(map(format_line, found.get("warnings", ()))), found.get("discrepancies", ())
+    for one in listed:
+        amount = format_signed(words, one["amount"], found["asset"])
+        text = _("Item {n} of {day}, {amount}, {target}:")
+        lines.append(
+            tr(text, n=one["item"], day=format_day(one["day"]), amount=amount, target=one["target"]["text"])
+        )
+        entry = describe_listed(words, found["asset"], one["listed"]) if one["listed"] else ""
+        lines.append("  " + tr(_DISCREPANCIES[one["kind"]], entry=entry))
+    if hidden := found.get("discrepancyCount", 0) - len(listed):
+        lines.append(
+            tr("Further posted entries that disagree, which coop bank compare lists: {n:,}", n=hidden)
+        )
+    return lines
 
 
 def describe_batch(words: CallParser, linked: dict[str, Any], batch: dict[str, Any]) -> list[str]:
@@ -84,7 +122,7 @@ def describe_batch(words: CallParser, linked: dict[str, Any], batch: dict[str, A
     lines.append(
         tr("Money in {credits}, money out {debits}. Closing balance {closing}, books {books}.", **sums)
     )
-    lines += describe_moved_dates(batch.get("movedDates"))
+    lines += [*describe_discrepancies(words, batch), *describe_moved_dates(batch.get("movedDates"))]
     text = _("Member {member} signs this statement, so their lines will wait for other officers to assign.")
     lines += [tr(text, member=member) for member in batch.get("waitingMembers", ())]
     text = _(

@@ -27,6 +27,7 @@ SECTIONS: dict[str, dict[str, str | Subcommands]] = {
                 "import": "bank:import_statement",
                 "approve": "bank:approve",
                 "reject": "bank:reject",
+                "compare": "bank_comparison:compare",
                 "reconcile": "bank_connectors:reconcile",
                 "open": "bank_items:list_open",
                 "assign": "bank_items:assign",

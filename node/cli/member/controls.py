@@ -1,12 +1,13 @@
 """`coop controls`: what each office can do alone, the exceptions report and the monthly review."""
 
 import re
-from typing import Any
+from typing import Annotated, Any
 
-from cyclopts import App
+from cyclopts import App, Parameter
 
 from node.cli.member.actions import act, show_receipt
 from node.cli.member.actor import open_actor
+from node.cli.member.bank_comparison import compare_statements
 from node.cli.member.limits import limits
 from node.cli.member.member_session import session, tr
 from node.cli.member.review_lists import describe_exceptions, describe_review
@@ -16,6 +17,7 @@ from node.client.lookups import check_list_length
 from node.client.review import compute_digest, fetch_review
 from node.common.failure import Exit, Failure
 from node.common.i18n.message import _
+from node.common.i18n.shared_messages import NOTHING_SIGNED
 from node.common.journal.memo_text import format_line
 from node.common.parsing import normalise
 from protocol.contracts.controls import imprest
@@ -83,13 +85,21 @@ def exceptions(month: str = "", /) -> None:
 
 
 @controls_app.command
-def review(*, sign: bool = False, through: int | None = None, dry_run: bool = False) -> None:
+def review(
+    *,
+    sign: bool = False,
+    through: int | None = None,
+    dry_run: bool = False,
+    statement: Annotated[tuple[str, ...], Parameter(negative="")] = (),
+) -> None:
     """List everything since the last monthly review, and file the review that frees the officers' limits.
 
     Args:
         sign: Give the first of three signatures. The others use: coop approvals approve
         through: The last block to include, as an earlier listing has shown it. Default: the newest.
         dry_run: Show what would happen, without signing or sending anything.
+        statement: Your own download of the period, as in main=march.xml; repeat it for each file. The review
+            is not signed if the books disagree with it.
     """
     actor = open_actor()
     listed = fetch_review(actor.client, through)
@@ -100,7 +110,15 @@ def review(*, sign: bool = False, through: int | None = None, dry_run: bool = Fa
             _("the board can adopt the newest contracts: ") + "coop upgrades",
             "cli.not_allowed",
         )
-    text = "\n".join(describe_review(listed, OfficerNames(actor.words)))
+    compared, lines = compare_statements(actor, listed, statement)
+    text = "\n".join([*describe_review(listed, OfficerNames(actor.words)), *lines])
+    if sign and not all(one["agrees"] for one in compared):
+        session.terminal.note(text)
+        why, do = (
+            _("the books do not agree with your download."),
+            _("have these entries explained and corrected"),
+        )
+        raise Failure(NOTHING_SIGNED, why, do, "statement.differs")
     through = listed["through"] if through is None else through
     if sign:
         call = imprest.review.instruction(through, compute_digest(through, listed["items"]))
@@ -108,7 +126,7 @@ def review(*, sign: bool = False, through: int | None = None, dry_run: bool = Fa
         show_receipt(act(actor, (call,), dry_run=dry_run, said=said), actor.words)
     else:
         hint = tr("To sign this list: coop controls review --sign --through {through}", through=through)
-        session.terminal.show(listed, f"{text}\n\n{hint}")
+        session.terminal.show(listed | {"statements": compared}, f"{text}\n\n{hint}")
 
 
 def _parse_month(text: str, today: int) -> tuple[int, int]:

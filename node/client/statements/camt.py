@@ -42,12 +42,15 @@ _DETAIL_IDS: Final = ("/Refs/EndToEndId", "/Refs/InstrId", "/Refs/PmtInfId", "/R
 _ENTRY_IDS: Final = ("/NtryRef", "/NtryDtls/Btch/PmtInfId", "/NtryDtls/Btch/MsgId")
 _DETAIL_AMOUNTS: Final = ("/Amt", "/AmtDtls/TxAmt/Amt", "/AmtDtls/InstdAmt/Amt")
 _PARTY_PATHS: Final = ("/Nm", "/Pty/Nm", "Acct/Id/IBAN", "Acct/Id/Othr/Id")
+_PAGES: Final = ("/StmtPgntn/PgNb", "/RptPgntn/PgNb")
+_MESSAGE_PAGE: Final = "/Document/BkToCstmrStmt/GrpHdr/MsgPgntn/PgNb"
 _KEPT: Final = frozenset((
     *_TEXTS, *_DETAIL_IDS, *_ENTRY_IDS, *_DETAIL_AMOUNTS,
     *(f"/RltdPties/{role}{path}" for role in ("Dbtr", "Cdtr") for path in _PARTY_PATHS),
     "/Acct/Id/IBAN", "/Acct/Id/Othr/Id", "/Acct/Ccy", "/Tp/CdOrPrtry/Cd", "/Dt/Dt", "/Dt/DtTm", "/CdtDbtInd",
     "/Sts", "/Sts/Cd", "/Sts/Prtry", "/BookgDt/Dt", "/BookgDt/DtTm", "/ValDt/Dt", "/ValDt/DtTm", "/RvslInd",
-    "/RtrInf", "/AcctSvcrRef", "/AddtlNtryInf",
+    "/RtrInf", "/AcctSvcrRef", "/AddtlNtryInf", "/FrToDt/FrDtTm", "/FrToDt/ToDtTm", "/ElctrncSeqNb",
+    "/LglSeqNb", *_PAGES, _MESSAGE_PAGE,
 ))  # fmt: skip
 """The paths that are read. Nothing else is kept, so unknown elements cost no memory."""
 
@@ -183,6 +186,11 @@ class _Document:
             entries=tuple(self._entries),
             skipped=self._skipped,
             closing_day=_parse_day(last[0].get("/Dt/Dt", "/Dt/DtTm")) if last else None,
+            opening_day=_parse_day(first[0].get("/Dt/Dt", "/Dt/DtTm")) if first else None,
+            first_day=_parse_first_day(record.get("/FrToDt/FrDtTm")),
+            last_day=_parse_day(record.get("/FrToDt/ToDtTm")),
+            number=checks.parse_number(record.get("/ElctrncSeqNb", "/LglSeqNb")),
+            page=checks.parse_number(record.get(*_PAGES) or self._records[0].get(_MESSAGE_PAGE)),
         )
         stated = [record.get("/Acct/Ccy"), *(balance.get("/Amt@Ccy") for balance in first + last)]
         self._findings.add(statement, [*stated, *self._currencies])
@@ -202,6 +210,11 @@ def _read_amount(record: _Record) -> Decimal:
 def _parse_day(text: str) -> date | None:
     found = _DAY.fullmatch(text)
     return checks.make_day(int(found[1]), int(found[2]), int(found[3])) if found else None
+
+
+def _parse_first_day(text: str) -> date | None:
+    """A period that begins at the bank's cut-off time does not say which is its first whole day."""
+    return _parse_day(text) if text[10:16] in ("", "T00:00") else None
 
 
 def _read_entry(record: _Record) -> Entry:

@@ -73,6 +73,11 @@ def parse_decimal(text: str) -> Decimal | None:
     return Decimal(text) if len((found[2] or "").rstrip("0")) <= DECIMALS_MAX else None
 
 
+def parse_number(text: str) -> int | None:
+    """Return the number of a statement or a page. Banks that do not count them write 0."""
+    return int(text) or None if re.fullmatch("[0-9]{1,18}", text) else None
+
+
 def make_day(year: int, month: int, day: int) -> date | None:
     """Return a day, or None if the calendar has no such day in the years that a statement can have."""
     try:
@@ -106,7 +111,7 @@ class Findings:
         balanced = None if statement.opening is None or statement.closing is None else True
         if mismatch:
             balanced = False
-            self.report(mismatch)
+            self.report(replace(mismatch, statement=len(self._statements)))
         entries = tuple(sorted(statement.entries, key=lambda entry: entry.day))
         self._statements.append(replace(statement, currency=currency, balanced=balanced, entries=entries))
 
@@ -139,7 +144,7 @@ class Findings:
             text = _("The statement is in {code}, not in {given}.", code=code, given=printable(given[:10]))
         else:
             return code
-        self.report(Problem("currency", where, text))
+        self.report(Problem("currency", where, text, len(self._statements)))
         return None
 
 

@@ -39,6 +39,8 @@ class Problem:
     code: str
     where: str
     text: str
+    statement: int | None = None
+    """The index of the only statement that it concerns. The others of the file can still be used."""
 
     def to_json(self, language: str = ENGLISH) -> dict[str, str]:
         """Return the problem with its texts in a language."""
@@ -112,6 +114,7 @@ class Statement:
         skipped: how many entries are pending, have failed or have no amount.
         balanced: False if any balance or total disagrees with the entries; None without both balances.
         closing_day: the day of the closing balance, if the file states it.
+        opening_day: the day of the opening balance. Banks give their first day, or a day before it.
         first_day: the first day of the period that the file states. It is never derived from the entries.
         last_day: the last day of that period.
         number: the bank's running number of the statement, which its pages share.
@@ -130,6 +133,7 @@ class Statement:
     last_day: date | None = None
     number: int | None = None
     page: int | None = None
+    opening_day: date | None = None
 
     @property
     def credits(self) -> Decimal:

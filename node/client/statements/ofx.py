@@ -93,13 +93,18 @@ def _read_statement(tokens: Iterator[tuple[str, str, int]], end: str, findings: 
             group = _keep(values, group, tag, value)
     else:
         raise refuse_field(name_line(line), f"<{end}>", "")
-    balance = values.get("LEDGERBAL/BALAMT")
+    balance, last_day = values.get("LEDGERBAL/BALAMT"), _parse_day(values.get("DTEND", ""))
+    balance_day = _parse_day(values.get("LEDGERBAL/DTASOF", ""))
+    if last_day and balance_day and balance_day > last_day:
+        balance = None  # It is the balance at the time of the download, with entries that the file lacks.
     statement = Statement(
         account=values.get("BANKACCTFROM/ACCTID") or values.get("CCACCTFROM/ACCTID"),
         closing=_read_amount("BALAMT", balance, line) if balance else None,
         entries=tuple(entries),
         skipped=skipped,
-        closing_day=_parse_day(values.get("LEDGERBAL/DTASOF", "")) if balance else None,
+        closing_day=balance_day if balance else None,
+        first_day=_parse_day(values.get("DTSTART", "")),
+        last_day=last_day,
     )
     findings.add(statement, [values.get("CURDEF"), *currencies])
 

@@ -28,6 +28,11 @@ _ENTRY_CHARACTERS: Final = 1_000
 """So much of a line is matched. The standard allows 80, and the pattern needs memory for each character."""
 _BALANCE: Final = mt940.tags.OpeningBalance().re
 _RETURNED_ITEM: Final = "RTI"
+_DIALECT: Final = re.compile(
+    r"(?P<head>[0-9]{6}(?:[0-9 ]{4})?R?[CD][A-Z]? ?|[CD][0-9]{6}[A-Z]{3})"
+    r"(?P<whole>[0-9]+)(?:,|\.(?![0-9]{3}(?![0-9])))(?P<fraction>[0-9]*)(?: +(?=[A-Z]))?"
+)
+"""An entry or a balance up to the end of its amount. A point before three digits may mark thousands."""
 
 _FIELD: Final = re.compile(r"(?:\{[1-4]:.*?)?:(20)(?=:)|:([0-9]{2}[A-Z]?|NS)(?=:)")
 _KNOWN_TAGS: Final = ("13", "20", "21", "25", "28", "34", "60", "61", "62", "64", "65", "86", "90", "NS")
@@ -105,11 +110,28 @@ def _read_statement(fields: list[_Field], findings: Findings) -> None:
         if tags[at] == "61":
             end = next(after for after in range(at + 1, last + 1) if tags[after] not in ("86", "NS"))
             entries.append(_read_entry(one, fields[at + 1 : end]))
-    opening, currency, __ = _read_balance(fields[first])
+    opening, currency, opening_day = _read_balance(fields[first])
     closing, closing_currency, day = _read_balance(fields[last])
     account = fields[tags.index("25")].lines[0].strip() if "25" in tags else ""
-    statement = Statement(account or None, None, opening, closing, tuple(entries), closing_day=day)
+    number, __, page = (fields[tags.index("28")].lines[0].strip() if "28" in tags else "").partition("/")
+    statement = Statement(
+        account or None,
+        opening=opening,
+        closing=closing,
+        entries=tuple(entries),
+        opening_day=opening_day,
+        closing_day=day,
+        number=checks.parse_number(number),
+        page=checks.parse_number(page),
+    )
     findings.add(statement, (currency, closing_currency))
+
+
+def _standardise(line: str) -> str:
+    """Rewrite an amount that has a decimal point, too many leading zeros, or spaces behind it."""
+    if (found := _DIALECT.match(line)) is None:
+        return line
+    return f"{found['head']}{found['whole'].lstrip('0') or 0},{found['fraction']}{line[found.end() :]}"
 
 
 def _read_amount(field: _Field, found: re.Match[str]) -> Decimal:
@@ -123,7 +145,7 @@ def _read_year(found: re.Match[str]) -> int:
 
 
 def _read_balance(field: _Field) -> tuple[Decimal, str, date | None]:
-    found = _BALANCE.fullmatch(field.lines[0].strip().removesuffix("-}").removesuffix("-"))
+    found = _BALANCE.fullmatch(_standardise(field.lines[0].strip().removesuffix("-}").removesuffix("-")))
     if not found:
         raise field.refuse()
     day = checks.make_day(_read_year(found), int(found["month"]), int(found["day"]))
@@ -146,14 +168,15 @@ def _read_day(found: re.Match[str]) -> date | None:
 
 
 def _read_entry(field: _Field, notes: list[_Field]) -> Entry:
-    found = _ENTRY.match(field.lines[0].strip()[:_ENTRY_CHARACTERS])
+    first_line = _standardise(field.lines[0].strip())
+    found = _ENTRY.match(first_line[:_ENTRY_CHARACTERS])
     day = _read_day(found) if found else None
     # Without a transaction type, the rest of a damaged amount would pass for the customer's reference.
     if not found or not day or not (found["id"] or re.match("[A-Z]|$", found["customer_reference"])):
         raise field.refuse()
     lines = [line for note in notes for line in note.lines]
     text, party, account = _read_information(lines)
-    after_amount = field.lines[0].strip()[found.end("amount") :]
+    after_amount = first_line[found.end("amount") :]
     return Entry(
         day,
         _read_amount(field, found),

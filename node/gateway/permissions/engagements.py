@@ -245,6 +245,11 @@ def _of_overrides(call: Call, parties: Parties, params: Any) -> Need:
     return _of_postings(Scope.LOANS, params, ())
 
 
+def _of_bank_period(call: Call, parties: Parties, params: Any) -> Need:
+    days = (format_day(params.since), format_day(params.until)) if params.since and params.until else _ALWAYS
+    return Need(Scope.BOOKS | Scope.ACCOUNTS, days)
+
+
 BOOKS: Final = _of_state(Scope.BOOKS)
 ACCOUNTS_OF_ADDRESS: Final = _of_state(Scope.ACCOUNTS, "address")
 ACCOUNTS_OF_MEMBER: Final = _of_state(Scope.ACCOUNTS, "member", MEMBER)
@@ -273,6 +278,16 @@ REPORT: Final = AuditRule("the report", _of_report, is_repeated=True)
 REPORT_EXPORT: Final = AuditRule("the report", _of_report)
 SAMPLE: Final = AuditRule("the population", _of_sample, is_repeated=True)
 ACCESS_LOG: Final = AuditRule("`books,accounts`", _of_access_log, is_repeated=True)
+BANK_FILE: Final = AuditRule(
+    ACCESS_LOG.text, lambda *_: Need(Scope.BOOKS | Scope.ACCOUNTS, None), is_repeated=True
+)
+BANK_PERIOD: Final = AuditRule(
+    ACCESS_LOG.text,
+    _of_bank_period,
+    list_members=lambda result: sorted(
+        {one.target.member for one in (result.comparison.discrepancies if result.comparison else ())} - {None}
+    ),
+)
 OVERRIDES: Final = AuditRule("`loans`", _of_overrides, is_repeated=True)
 # These screens show names, phone numbers and notes beside the figures.
 LOAN_LISTS: Final = _of_today(Scope.LOANS | Scope.NAMES)

@@ -1,9 +1,13 @@
 """The reconciliation with which a statement batch ends. It counts as the custodian's attestation."""
 
+from itertools import islice
+from typing import Final
+
 from protocol.contracts.assets.bank_accounts import compute_books_on
 from protocol.contracts.assets.custody import Attestation, record_attestation
 from protocol.contracts.bank.events import Reconciled
 from protocol.contracts.bank.payout_records import sum_under_way
+from protocol.contracts.bank.payroll_records import SCHEDULES, UNPAID, WAITING, get_schedule
 from protocol.contracts.bank.records import (
     ITEMS,
     OPEN_ITEMS,
@@ -12,9 +16,12 @@ from protocol.contracts.bank.records import (
     Batch,
     Reconciliation,
     Statement,
+    TargetKind,
     Waiting,
+    get_item,
     get_linked,
 )
+from protocol.contracts.bank.rules import get_rules
 from protocol.contracts.bank_links import waiting_key
 from protocol.contracts.ledger.accounts import compute_balance, get_account
 from protocol.contracts.ledger.books import find_balance, list_balances
@@ -24,6 +31,10 @@ from protocol.money import compute_midnight
 from protocol.params import AMOUNT_MAX
 from protocol.vm.context import Context
 from protocol.vm.view import View
+
+REMITTANCES_MAX: Final = 32
+"""Waiting payments of employers that a reconciliation looks at, within the gas that a part has left."""
+_SCHEDULES_MAX: Final = 6
 
 
 def reconcile(ctx: Context, number: int, batch: Batch, statement: Statement) -> None:
@@ -45,7 +56,7 @@ def reconcile(ctx: Context, number: int, batch: Batch, statement: Statement) -> 
         in_transit=summarise_open_items(view, asset, Chart.IN_TRANSIT),
         unexplained=summarise_open_items(view, asset, Chart.UNEXPLAINED_DEBITS),
         owed_by_members=Waiting(claims, find_oldest_claim(view, asset) if claims else 0),
-        unidentified=summarise_open_items(view, asset, Chart.UNIDENTIFIED_RECEIPTS),
+        unidentified=_summarise_unidentified(ctx, asset),
         signers=batch.signers,
         recorded=int(environment.time),
         payouts=sum_under_way(view, asset, linked.terms.kind),
@@ -62,6 +73,27 @@ def reconcile(ctx: Context, number: int, batch: Batch, statement: Statement) -> 
             attested, batch.listing.root, as_of, max(0, clamp(attested - row.difference))
         )
         record_attestation(ctx, linked.holder, asset, attestation)
+
+
+def _summarise_unidentified(ctx: Context, asset: int) -> Waiting:
+    """Leave out the payments of employers that the next blocks will distribute to their schedules."""
+    view, waiting = ctx.view, summarise_open_items(ctx.view, asset, Chart.UNIDENTIFIED_RECEIPTS)
+    if not get_rules(ctx).identified_payroll:
+        return waiting
+    amount, covered, owed = waiting.amount, [], dict[int, int]()
+    for key, _ in islice(WAITING.scan(view), REMITTANCES_MAX):
+        employer, _, number = WAITING.parts(key)
+        item = get_item(view, number)
+        if (item.asset, item.target.kind, item.target.number) != (asset, TargetKind.EMPLOYER, employer):
+            continue
+        if employer not in owed:
+            months = islice(SCHEDULES.scan_index(view, UNPAID, employer), _SCHEDULES_MAX)
+            owed[employer] = sum([get_schedule(view, employer, month).owed for _, _, month in months])
+        share = min(max(item.left, 0), owed[employer])
+        amount, owed[employer] = amount - share, owed[employer] - share
+        covered += [number] if share == item.left else []
+    items = ITEMS.scan_index(view, OPEN_ITEMS, asset, Chart.UNIDENTIFIED_RECEIPTS)
+    return Waiting(amount, next((day for _, _, day, number in items if number not in covered), 0))
 
 
 def summarise_open_items(view: View, asset: int, account_class: int) -> Waiting:

@@ -31,6 +31,11 @@ class BankRules(RuleSet, contract=37):
     complete_days = since(
         2, "A day counts as reconciled only if it had ended when its statement was filed.", for_members=False
     )
+    identified_payroll = since(
+        2,
+        "A reconciliation does not count as unidentified what an employer has paid for an accepted schedule.",
+        for_members=False,
+    )
     officers_reconcile = since(
         2,
         "A connector can post up to the review limit until two officers reconcile its account. Two officers "

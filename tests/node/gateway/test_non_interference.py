@@ -153,6 +153,7 @@ def make_params(village: Village, tx_id: str) -> dict[str, dict[str, Any]]:
         "backup_findAccounts": {"officer": bo, "members": [BO_MEMBER]},
         "backup_findErased": {"officer": bo, "registrar": bo, "commitments": [to_hex(digest)]},
         "bank_checkStatement": {"request": 1, "files": [to_hex(digest)]},
+        "bank_compareStatement": {"account": 1, "files": [to_hex(digest)]},
         "bank_findConnectorEntries": {"address": bo, "name": "paybill", "entries": []},
         "bank_getTokenWork": {"address": bo, "name": "usdc", "senders": []},
         "bank_previewAssignment": {"item": 1, "targets": [{"to": f"M{BO_MEMBER}"}]},

@@ -2,13 +2,21 @@
 
 import json
 
+from tests.web.staff.books import enter
+
 ROWS = "[...document.querySelectorAll('main tbody tr')]"
 
 
-def choose_statement(laptop, *paths, account=1):
+def choose_statement(laptop, *paths, account=1, until=None):
+    """Choose files. Those that have only today are refused at first, and need today as `until`."""
     laptop.go(f"bank/statements/{account}")
     laptop.choose("Choose files", *paths)
     laptop.see("Options for reading the files")
+    if until:
+        laptop.see("no day that is known to be complete")
+        enter(laptop, "until", str(until))
+        laptop.click("Read the files again")
+        laptop.see("New entries")
 
 
 def read_counts(laptop):
@@ -17,9 +25,9 @@ def read_counts(laptop):
     return {"new": int(new), "known": int(known)}
 
 
-def import_statement(bookkeeper, *paths, account=1):
+def import_statement(bookkeeper, *paths, account=1, until=None):
     """Upload files and file their batch for approval."""
-    choose_statement(bookkeeper, *paths, account=account)
+    choose_statement(bookkeeper, *paths, account=account, until=until)
     bookkeeper.click("Send for approval")
     bookkeeper.sign("Post the statement of", button="File for approval")
     bookkeeper.see("A statement is waiting for approval")

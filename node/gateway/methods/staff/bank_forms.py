@@ -4,15 +4,17 @@ from typing import Annotated, TypeAlias
 
 import msgspec
 
+from node.backoffice.bank.comparison import Discrepancy
 from node.backoffice.bank.payers import Payers
 from node.backoffice.bank.suggestions import Suggestion
 from node.backoffice.bank.targets import describe_target, find_member_of, write_reference
 from node.backoffice.directory.search import SearchIndex
 from node.client.json_values import choice_json
-from node.common.i18n.message import Translator
+from node.common.i18n.message import Translator, _
+from node.common.journal.postings import format_day
 from node.gateway.schemas import Form
 from node.gateway.service import Call
-from protocol.contracts.bank.records import Item, Target, TargetKind
+from protocol.contracts.bank.records import Item, Target, TargetKind, get_item, list_entry_items
 from protocol.vm.view import View
 
 ColumnNames: TypeAlias = Annotated[
@@ -22,6 +24,7 @@ MinorUnits: TypeAlias = Annotated[
     str, msgspec.Meta(pattern="^-?[0-9]{1,18}$", description="minor units, with a sign if below 0")
 ]
 Offset: TypeAlias = Annotated[int, msgspec.Meta(ge=0, lt=1 << 32)]
+DayNumber: TypeAlias = Annotated[int, msgspec.Meta(ge=1, le=100_000, description="days since 1970")]
 AccountNumber: TypeAlias = Annotated[int, msgspec.Meta(ge=1, lt=1 << 16)]
 
 
@@ -38,13 +41,51 @@ class BankTarget(Form):
 class SuggestedTarget(Form):
     """A target for an assignment.
 
-    `reason` is statement, reference, account, phone, name, number, transit, payout or reversal.
+    `reason` is statement, reference, account, phone, name, number, transit or payout; original for a credit
+    with the same bank reference or payer; and reversal for one that has only the same amount.
     """
 
     target: str
     member: int | None
     reason: str
     text: str
+
+
+class ListedEntry(Form):
+    """An entry as a download lists it."""
+
+    day: int
+    amount: str
+    party: str
+    text: str
+
+
+class EntryDiscrepancy(Form):
+    """A posted entry that a download lacks or lists differently, with one of its items and where that went.
+
+    `kind` is missing, day, amount or payer. It is unconfirmed if a member was credited, and the download does
+    not name them; that stops no import.
+    """
+
+    kind: str
+    item: int
+    day: int
+    amount: str
+    target: BankTarget
+    listed: ListedEntry | None
+
+
+def write_discrepancy(call: Call, view: View, account: int, discrepancy: Discrepancy) -> EntryDiscrepancy:
+    """Write a discrepancy of an account."""
+    (key, entry), listed = discrepancy.posted, discrepancy.listed
+    number, item = list_entry_items(view, account, key)[0]
+    return EntryDiscrepancy.of(
+        entry,
+        kind=discrepancy.kind,
+        item=number,
+        target=write_target(call, view, account, item.target, item.amount),
+        listed=None if listed is None else ListedEntry.of(listed),
+    )
 
 
 def write_target(call: Call, view: View, account: int, target: Target, amount: int) -> BankTarget:
@@ -61,6 +102,15 @@ def write_target(call: Call, view: View, account: int, target: Target, amount: i
 def write_suggestion(call: Call, view: View, item: Item, suggestion: Suggestion) -> SuggestedTarget:
     """Write a suggested target as an assignment names it."""
     target = write_target(call, view, item.account, suggestion.target, item.left)
+    if suggestion.item:
+        text = _(
+            "reversal of item {n} of {day}",
+            n=suggestion.item,
+            day=format_day(get_item(view, suggestion.item).day),
+        )
+        return SuggestedTarget(
+            f"reverse:{suggestion.item}", target.member, suggestion.reason, text.render(call.language)
+        )
     return SuggestedTarget(
         target.reference or f"transit:{target.number}", target.member, suggestion.reason, target.text
     )

@@ -90,11 +90,14 @@ class LineWriter:
 
     def _suggest(self, place: int, line: Line) -> list[SuggestedTarget]:
         view, opposite = self._view, -line.piece.amount
-        item, note = make_open_item(view, self._draft.account, line), make_note(line.key, line.piece)
+        item, original = make_open_item(view, self._draft.account, line), self._draft.originals.get(line.key)
+        note = make_note(line.key, line.piece, original=original or b"")
         suggested = suggest(
             view, item, [note], self._payers, self._in_transit.get(opposite, []), self._debits
         )
         earlier = [self._draft.lines[at] for at in self._reversible.get(opposite, []) if at < place]
+        if evident := [one for one in earlier if one.key == original]:
+            return [msgspec.structs.replace(self._suggest_reversal(evident[0]), reason="original")]
         return [
             *[write_suggestion(self._call, view, item, one) for one in suggested],
             *map(self._suggest_reversal, earlier[-SUGGESTIONS_MAX:]),

@@ -2,6 +2,7 @@
 
 import asyncio
 from base64 import b64decode
+from collections.abc import Callable, Hashable
 from dataclasses import dataclass
 from typing import Annotated, Any, Final, Literal
 
@@ -11,14 +12,16 @@ from node.backoffice.bank.approval import check_copy
 from node.backoffice.bank.assigned_lines import (
     ASSIGNED,
     assign_lines,
+    list_notes,
     list_waiting_members,
     read_filed,
     read_typed,
 )
 from node.backoffice.bank.batches import Draft, Line, build_batch
-from node.backoffice.bank.downloads import Expected, read_files
+from node.backoffice.bank.corrections import plan_corrections
+from node.backoffice.bank.downloads import Download, Expected, read_files
 from node.backoffice.bank.list_files import ListFiles
-from node.backoffice.bank.payer_notes import PayerNote, draft_notes, make_note, name_files
+from node.backoffice.bank.payer_notes import PayerNotes, draft_notes, name_files
 from node.backoffice.bank.progress import (
     PendingStatement,
     find_unfinished,
@@ -44,17 +47,22 @@ from node.gateway.methods.param_types import HeightParam, Params
 from node.gateway.methods.staff.bank_forms import (
     AccountNumber,
     ColumnNames,
+    DayNumber,
+    EntryDiscrepancy,
     MinorUnits,
     Offset,
     open_payers,
+    write_discrepancy,
 )
 from node.gateway.methods.staff.bank_lines import LineWriter, StatementLine
 from node.gateway.methods.staff.long_reports import REPORT_WAIT_SECONDS, TICKET_TEXT
 from node.gateway.moved_dates import MovedDates, write_moved
 from node.gateway.next_block import make_block
+from node.gateway.permissions import engagements
 from node.gateway.permissions.offices import BANKING
 from node.gateway.schemas import Form
 from node.gateway.service import Call
+from protocol.codec import Value
 from protocol.contracts.assets.custody import compute_books
 from protocol.contracts.assets.records import get_asset
 from protocol.contracts.bank.reading_options import get_reading_options
@@ -78,15 +86,21 @@ class StatementFileParams(Params):
     offset: Offset = 0
 
 
-class _FilesParams(Params, kw_only=True):
+class FilesParams(Params, kw_only=True):
+    """Uploaded files with the options for reading them."""
+
     files: Annotated[list[Digest], msgspec.Meta(min_length=1, max_length=DOWNLOAD_FILES_MAX)]
     currency: Annotated[str, msgspec.Meta(max_length=16)] | None = None
     dates: Literal["dmy", "mdy"] | None = None
     columns: ColumnNames | None = None
     closing: MinorUnits | None = None
-    difference: MinorUnits | None = None
+    since: DayNumber | None = None
     ticket: HeightParam | None = None
     offset: Offset = 0
+
+
+class _FilesParams(FilesParams, kw_only=True):
+    difference: MinorUnits | None = None
 
 
 class LineAssignment(Params):
@@ -100,6 +114,7 @@ class StatementPreviewParams(_FilesParams, kw_only=True):
     """An account, and uploaded files with the options for reading them."""
 
     account: AccountNumber
+    until: DayNumber | None = None
     assignments: Annotated[list[LineAssignment], msgspec.Meta(max_length=LINES_MAX)] | None = None
 
 
@@ -135,6 +150,9 @@ class StatementBatch(Form):
     Sign `calls`, and in the same transaction file those of `request`. Both are empty if there is nothing to
     import, or a gap that was not accepted. `waitingMembers` are signers whose own lines will wait for others.
     `movedDates` are the value dates that could not be honoured if the batch were posted today.
+
+    They are also empty while `toCorrect` posted entries disagree with the files. `discrepancies` lists the
+    first 500, and `corrections` are the calls to file, which move or withdraw the first 16.
     """
 
     account: int
@@ -159,6 +177,11 @@ class StatementBatch(Form):
     lines: list[StatementLine]
     calls: list[CallToSign]
     request: list[CallToSign]
+    warnings: list[str]
+    to_correct: int
+    discrepancy_count: int
+    discrepancies: list[EntryDiscrepancy]
+    corrections: list[CallToSign]
 
 
 class StatementPreview(Form):
@@ -250,61 +273,73 @@ class _Built:
     index: SearchIndex
     waiting_members: list[int]
     moved: list[MovedDate]
+    corrections: list[Value]
     calls: tuple[list[CallToSign], list[CallToSign]] | None = None
 
 
-async def _build(
-    call: Call, params: _FilesParams, account: int, typed: dict[bytes, str], pending: PendingStatement | None
-) -> tuple[int, _Built | None]:
-    """Build a batch with the targets that its maker types, or with those of a statement that waits."""
-    index = await load_index(call)
+def open_download(
+    call: Call, params: FilesParams, account: int, *, uses_stored: bool = True
+) -> tuple[Hashable, Callable[[], Download]]:
+    """Return a name for some uploaded files as they are to be read, and the function that reads them."""
     with call.view() as view:
-        _get_account(view, account)
+        terms = _get_account(view, account).terms
+        asset, needs_directory = get_asset(view, terms.asset), bool(list_directory_nodes(view))
         stored = get_reading_options(view, account)
-        needs_directory = bool(list_directory_nodes(view))
-        block = make_block(call, make_moment(call, view))
     if needs_directory:
         with open_files(call):  # Without it, known payers would be matched differently here.
             pass
     officer, options = (
         _find_officer(call),
-        Options(params.currency, params.dates, tuple(params.columns or ())).complete(
-            stored.dates, stored.columns
-        ),
+        Options(params.currency, params.dates, tuple(params.columns or ())),
     )
+    if uses_stored:
+        options = options.complete(stored.dates, stored.columns)
     digests = tuple(dict.fromkeys(map(from_hex, params.files)))
     files = [call.service.statements.get(officer, digest) for digest in digests]
     closing = None if params.closing is None else int(params.closing)
-    until = None if pending is None else pending.statement.last_day
+    expected = Expected(terms.name, terms.kind, terms.numbers, asset.symbol, asset.decimals)
+    name = (officer, account, digests, options, closing, params.since)
+    return name, lambda: read_files(files, options, expected, closing).cover_since(params.since)
+
+
+async def _build(
+    call: Call,
+    params: _FilesParams,
+    account: int,
+    until: int | None,
+    typed: dict[bytes, str],
+    pending: PendingStatement | None = None,
+) -> tuple[int, _Built | None]:
+    """Build a batch with the targets that its maker types, or with those of a statement that waits."""
+    index, officer = await load_index(call), _find_officer(call)
+    files_name, read_download = open_download(call, params, account)
+    with call.view() as view:
+        block = make_block(call, make_moment(call, view))
     signers = [] if pending is None else [pending.request.maker, *pending.request.approvals]
 
     def build() -> _Built:
-        with call.store.view() as state:
-            terms = _get_account(View(state), account).terms
-            asset = get_asset(View(state), terms.asset)
-        expected = Expected(terms.name, terms.kind, terms.numbers, asset.symbol, asset.decimals)
-        download = read_files(files, options, expected, closing)
+        download = read_download()
         with call.store.view() as state:
             view = View(state)
-            at = make_moment(call, view)
-            draft = build_batch(view, account, download, open_payers(call, view, index), until, at.today)
+            at, files = make_moment(call, view), call.service.directory.open_files(view)
+            payers = open_payers(call, view, index)
+            draft = build_batch(view, account, download, payers, at.today, until, PayerNotes(files))
             if pending is None:
                 targets = read_typed(view, draft, typed)
             else:
-                targets = read_filed(
-                    pending.statement, call.service.directory.open_files(view), _open_lists(call)
-                )
+                targets = read_filed(pending.statement, files, _open_lists(call))
             draft = assign_lines(view, draft, targets)
             waiting = list_waiting_members(view, draft, signers if officer is None else [*signers, officer])
             moved = preview_rows(at, block, account, (row for part in draft.parts for row in part.rows))
+            corrections = plan_corrections(view, account, draft.to_correct)
         lines = sorted(
             enumerate(draft.lines), key=lambda one: (not one[1].is_unmatched, one[1].match.rule != ASSIGNED)
         )
-        return _Built(draft, lines, index, waiting, moved)
+        return _Built(draft, lines, index, waiting, moved, corrections)
 
     ticket = call.height if params.ticket is None else min(params.ticket, call.height)
     choices = tuple(typed.items()) if pending is None else pending.number
-    name = ("statement", officer, account, digests, options, closing, choices, ticket)
+    name = ("statement", files_name, until, choices, ticket)
     return ticket, await call.service.report_worker.make_report(name, build, REPORT_WAIT_SECONDS)
 
 
@@ -315,35 +350,22 @@ async def _keep_list(call: Call, draft: Draft) -> None:
         raise RpcFailure("statement.no_space") from failure
 
 
-def _list_notes(draft: Draft) -> list[PayerNote]:
-    """List the assigned lines first, since an approver at another node needs all of their targets."""
-    return [
-        *[
-            make_note(one.key, one.piece, one.match.target)
-            for one in draft.lines
-            if one.match.rule == ASSIGNED
-        ],
-        *[make_note(one.key, one.piece) for one in draft.lines if one.is_unmatched],
-        *[make_note(one.key, one.piece) for one in draft.still_open],
-    ]
-
-
 async def preview_statement(call: Call, params: StatementPreviewParams) -> StatementPreview:
     """Build the batch of some files, and keep its list and what it says of unmatched entries."""
     with call.view() as view:
         waiting = [one for one in list_pending_statements(view) if one.account == params.account]
     typed = {from_hex(one.entry): one.to for one in params.assignments or ()}
-    ticket, built = await _build(call, params, params.account, typed, None)
+    ticket, built = await _build(call, params, params.account, params.until, typed)
     if built is None:
         return StatementPreview(ticket, None)
     draft = built.draft
-    if not draft.is_needed or draft.statement.difference != int(params.difference or 0):
+    if not draft.is_needed or draft.to_correct or draft.statement.difference != int(params.difference or 0):
         return StatementPreview(ticket, _write_batch(call, built, params.offset, [], []))
     if waiting:
         raise RpcFailure("statement.pending", request=waiting[0].number)
     if built.calls is None:
         await _keep_list(call, draft)
-        notes = draft_notes(_list_notes(draft) if has_directory(call) else [])
+        notes = draft_notes(list_notes(draft) if has_directory(call) else [])
         calls = (await store_draft(call, notes)).calls if notes.items else []
         files = (
             *name_files(list(dict.fromkeys(map(from_hex, params.files)))),
@@ -361,11 +383,13 @@ async def check_statement(call: Call, params: StatementCheckParams) -> Statement
     if not found:
         raise RpcFailure("statement.no_request", request=params.request)
     (pending,) = found
-    ticket, built = await _build(call, params, pending.account, {}, pending)
+    ticket, built = await _build(call, params, pending.account, pending.statement.last_day, {}, pending)
     if built is None:
         return StatementPreview(ticket, None)
     with call.view() as view:
         asset = get_asset(view, _get_account(view, pending.account).terms.asset)
+    if built.draft.to_correct:
+        return StatementPreview(ticket, _write_batch(call, built, params.offset, [], []))
     check_copy(pending.statement, built.draft.statement, asset.decimals)
     calls = []
     if pending.statement.difference == int(params.difference or 0):
@@ -384,6 +408,9 @@ def _write_batch(
         lines = [writer.write(place, line) for place, line in built.lines[offset : offset + LINES_MAX]]
         asset = _get_account(view, draft.account).terms.asset
         moved = write_moved(call, view, built.moved)
+        changed = [
+            write_discrepancy(call, view, draft.account, one) for one in draft.discrepancies[:LINES_MAX]
+        ]
     return StatementBatch.of(
         statement,
         account=draft.account,
@@ -404,6 +431,11 @@ def _write_batch(
         lines=lines,
         calls=calls,
         request=request,
+        warnings=[one.render(call.language) for one in draft.warnings],
+        to_correct=len(draft.to_correct),
+        discrepancy_count=len(draft.discrepancies),
+        discrepancies=changed,
+        corrections=[write_call(call, one) for one in built.corrections],
     )
 
 
@@ -461,11 +493,11 @@ async def get_part(call: Call, params: BankAccountParams) -> NextPart | None:
     return NextPart(write_call(call, post), batch.done, batch.listing.rows)
 
 
-_ERRORS: Final = (
+FILE_ERRORS: Final = (
     *UNAVAILABLE,
     *("bank.no_account", "report.busy", "statement.refused", "statement.no_upload", "statement.no_space"),
 )
-_TEXTS: Final = {
+FILE_TEXTS: Final = {
     **TICKET_TEXT,
     "account": "number of the linked account",
     "request": "number of the request in the approvals queue",
@@ -474,6 +506,8 @@ _TEXTS: Final = {
     "dates": "the order of day and month, where the file leaves it open; by default the account's",
     "columns": "what each column of a table holds, as for coop bank read; by default the account's",
     "closing": "the bank's balance after the last entry, for files without a balance",
+    "since": "the first day that was downloaded, where the files do not show it",
+    "until": "the last day to take; by default yesterday, or the last day of the files",
     "difference": "the accepted difference: the closing balance less the books",
     "offset": "of the first line",
     "assignments": "each with a line's `entry`, and `to` as for coop bank assign, or reverse-entry:ENTRY",
@@ -492,7 +526,7 @@ METHODS: tuple[Method[Any], ...] = (
             "offset": "of the part, in bytes",
             "data": "the part, in base64",
         },
-        access=Access(offices=BANKING, log=Log.NEVER),
+        access=Access(offices=BANKING, log=Log.NEVER, auditor=engagements.BANK_FILE),
     ),
     Method(
         "bank_previewStatement",
@@ -500,9 +534,15 @@ METHODS: tuple[Method[Any], ...] = (
         StatementPreview,
         "The new entries of uploaded files with their matches, and the calls that file them for approval.",
         preview_statement,
-        (*_ERRORS, "statement.pending", "assignment.refused", "directory.no_space", "directory.upload_quota"),
+        (
+            *FILE_ERRORS,
+            "statement.pending",
+            "assignment.refused",
+            "directory.no_space",
+            "directory.upload_quota",
+        ),
         Scope.SUBMIT,
-        _TEXTS,
+        FILE_TEXTS,
         access=Access(offices=BANKING),
     ),
     Method(
@@ -511,9 +551,9 @@ METHODS: tuple[Method[Any], ...] = (
         StatementPreview,
         "Build a waiting batch again from the approver's own files, and return the call that approves it.",
         check_statement,
-        (*_ERRORS, "statement.no_request", "statement.differs"),
+        (*FILE_ERRORS, "statement.no_request", "statement.differs"),
         Scope.SUBMIT,
-        _TEXTS,
+        FILE_TEXTS,
         access=Access(offices=BANKING),
     ),
     Method(
@@ -532,6 +572,6 @@ METHODS: tuple[Method[Any], ...] = (
         get_part,
         ("bank.no_account", "statement.no_list"),
         access=Access(offices=BANKING, log=Log.NEVER),
-        param_texts=_TEXTS,
+        param_texts=FILE_TEXTS,
     ),
 )

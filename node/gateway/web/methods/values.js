@@ -98,6 +98,9 @@ const showFlags = ({ options }, sum) =>
     .map(([, , text]) => text)
     .join(t('form.comma'));
 
+/** 31 December 9999. A later day is a valid argument, but no date that a browser must be able to show. */
+const LAST_DAY = 2_932_896;
+
 function showNumber(book, field, value, scope) {
   const [{ kind }, number] = [field, Number(value)];
   if (!number && field.isPaper) return t('form.paper');
@@ -105,7 +108,7 @@ function showNumber(book, field, value, scope) {
     return t('form.none');
   if (kind in PPM) return t('percent', { n: formatNumber((number * PPM[kind]) / 10_000) });
   if (kind === 'asset') return currency(number).symbol;
-  if (kind === 'day') return dateOfDay(number);
+  if (kind === 'day') return number > LAST_DAY ? formatNumber(number) : dateOfDay(number);
   if (kind === 'payroll month') return String(number).replace(/\d\d$/, '-$&');
   if (kind === 'time') return date(number, 'hour');
   if (kind === 'span') return showSpan(number);

@@ -36,17 +36,19 @@ class Bank:
         booked = date(1970, 1, 1) + timedelta(self.terms.start_day + day)
         return Entry(day=booked, amount=Decimal(amount), references=references, parts=split, **fields)
 
-    def file(self, *entries, before=(), form=None):
+    def file(self, *entries, before=(), form=None, **stated):
         opening = self.opening + sum(one.amount for one in before)
         closing = opening + sum(one.amount for one in entries)
         known = {"account": None, "currency": "KES", "skipped": 0, "balanced": True, "closing_day": None}
+        known |= stated
         return Reading(
             form or self.form, (), (Statement(opening=opening, closing=closing, entries=entries, **known),)
         )
 
     def build(self, *files, payers=None):
         download = join_files(files, Expected("main", self.terms.kind, (), "KES", 2))
-        return build_batch(View(self.coop.state), self.account, download, payers or Payers())
+        tomorrow = self.coop.today + 1  # so that today's entries count too
+        return build_batch(View(self.coop.state), self.account, download, payers or Payers(), tomorrow)
 
     def post(self, *files):
         coop, draft = self.coop, self.build(*files)
@@ -222,7 +224,9 @@ def test_mobile_money_is_known_by_receipt_and_its_charges_are_expenses(bank):
 
 def test_the_pages_of_one_day_add_up_in_either_order(bank):
     paid = bank.entry(1, 10, A)
-    pages = [bank.file(paid), bank.file(paid, before=[paid])]
+    pages = [bank.file(paid, number=7, page=1), bank.file(paid, before=[paid], number=7, page=2)]
+    with pytest.raises(RpcFailure, match="overlap"):  # Nothing says that these are pages.
+        bank.build(bank.file(paid), bank.file(paid, before=[paid]))
     for files in (pages, pages[::-1], pages * 2):
         draft = bank.build(*files)
         assert (len(draft.lines), draft.gap) == (2, None)

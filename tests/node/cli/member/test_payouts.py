@@ -197,7 +197,7 @@ def test_a_statement_pays_the_batch_and_returns_a_payout_but_a_fee_does_neither(
         balance += amount * 100
         lines.append(f"{day},{text},{amount}.00,{balance // 100}.00")
     (tmp_path / "day.csv").write_text("\n".join(lines), encoding="utf-8")
-    shown = town.run("m6", "--yes bank import main day.csv --currency KES")[1]
+    shown = town.run("m6", f"--yes bank import main day.csv --currency KES --until {day}")[1]
     assert shown.count("pay-out batch 1") == 1, shown
     (filed,) = town.coop.ask("controls", "requests", None)
     town.ok("m1", f"--yes bank approve {filed.request} day.csv --currency KES")

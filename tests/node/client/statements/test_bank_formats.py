@@ -160,6 +160,32 @@ def test_the_mt940_day_is_the_entry_date_nearest_to_the_value_date(dates, day):
     assert list_entries(mt940(f":61:{dates}C10,NTRFNONREF", "C280301EUR0,")) == [f"{day} 10.00"]
 
 
+@pytest.mark.parametrize(
+    ("entry", "closing"),
+    [
+        ("C50,25 NTRFNONREF", "40,25"),
+        ("C50.25NTRFNONREF", "40.25"),
+        ("CR0000000000000050,25NTRF", "0000000000000040,25"),
+    ],
+)
+def test_mt940_amounts_may_have_a_point_many_zeros_or_a_space_behind_them(entry, closing):
+    assert list_entries(mt940(f":61:270104{entry}", f"C270104EUR{closing}")) == ["2027-01-04 50.25"]
+
+
+def test_each_format_gives_the_period_and_the_number_that_it_states():
+    one = read_one(mt940(":61:270104C10,NTRF", "C270104EUR0,").replace(":28C:1/1", ":28C:00016/002"))
+    assert (one.number, one.page, one.opening_day) == (16, 2, date(2026, 12, 30))
+    period = "<FrToDt><FrDtTm>2027-03-01T00:00:00</FrDtTm><ToDtTm>2027-03-31T23:59:59</ToDtTm></FrToDt>"
+    text = camt_document(f"<ElctrncSeqNb>7</ElctrncSeqNb>{period}").replace(
+        "<Stmt>", "<GrpHdr><MsgPgntn><PgNb>3</PgNb></MsgPgntn></GrpHdr><Stmt>"
+    )
+    one = read_one(text)
+    assert (one.number, one.page, one.first_day, one.last_day) == (7, 3, date(2027, 3, 1), date(2027, 3, 31))
+    assert read_one(text.replace("T00:00", "T18:00")).first_day is None
+    one = read_one(ofx_document("<DTSTART>20270301<DTEND>20270330"))
+    assert (one.first_day, one.last_day, one.closing) == (date(2027, 3, 1), date(2027, 3, 30), None)
+
+
 def test_mt940_entries_without_a_transaction_type_stay_apart():
     assert len(list_entries(mt940(":61:270104C4,\n:61:270104C6,", "C270104EUR0,"))) == 2
 
@@ -183,7 +209,7 @@ def test_mt940_subfields_are_joined_across_lines():
 
 @pytest.mark.parametrize(
     "entry",
-    [":61:270104C10.50NTRF", ":61:270104C1,0,0NTRF", ":61:271304C10,NTRF", ":61:2701040230C10,NTRF", ":61:"],
+    [":61:270104C1.200NTRF", ":61:270104C1,0,0NTRF", ":61:271304C10,NTRF", ":61:2701040230C10,NTRF", ":61:"],
 )
 def test_an_unreadable_mt940_entry_is_named_and_not_logged(entry, caplog):
     assert find_problem(mt940(entry, "C270104EUR0,")).startswith("damaged: line 5: :61: ")

@@ -66,14 +66,14 @@ def enter_schedule(maker, checker, schedule):
     checker.see(f"The employer owes {TOTAL}.")
 
 
-def post_statement_once(maker, checker, statement):
-    steps.import_statement(maker, statement)
+def post_statement_once(maker, checker, statement, today):
+    steps.import_statement(maker, statement, until=today)
     steps.choose_statement(checker, statement)
     checker.click("Approve and post")
     checker.sign("Approve the statement of")
     checker.go("bank/payroll")
     checker.see("The employer has paid all that it deducted.")
-    steps.choose_statement(maker, statement)
+    steps.choose_statement(maker, statement, until=today)
     assert steps.read_counts(maker) == {"new": 0, "known": 1}
 
 
@@ -91,7 +91,7 @@ def step_20_a_statement_and_a_schedule_of_400_rows_are_posted_once_and_an_unknow
     enter_schedule(maker, checker, schedule)
     sample = people.crowd.members[::50]
     before = count_shares(maker, sample)
-    post_statement_once(maker, checker, statement)
+    post_statement_once(maker, checker, statement, today)
     assert count_shares(maker, sample) == [count + 1 for count in before]
 
     steps.assign(maker, EMPLOYER, format_reference("M", SUBIRA))

@@ -39,7 +39,8 @@ def read_year(people):
 
 def post_december(people):
     """Post December's statement in January, with every line assigned in the preview."""
-    statement, lines, balance = people.folder / "december.csv", ["Date,Description,Amount,Balance"], 200_250
+    statement, balance = people.folder / "december.csv", 200_250
+    lines = (people.folder / "statement.csv").read_text().splitlines()  # Its day had not ended then.
     for day, text, amount, _ in DECEMBER:
         balance += amount
         lines.append(f"2026-12-{day},{text},{amount}.00,{balance}.00")

@@ -9,6 +9,7 @@ import { decodeProgram } from '../../methods/programs.js';
 import { ask, call } from '../../rpc.js';
 import { sha256 } from '../../sha256.js';
 import { exceptionList, loadExceptionList, sizeText } from '../audit/exception_list.js';
+import { loadStatementComparison, statementComparison } from '../bank/comparison.js';
 import { list } from '../list.js';
 import { banner, panel } from '../parts.js';
 import { personText } from '../people.js';
@@ -58,7 +59,9 @@ export async function loadReview([through]) {
       id,
       review.items.filter(({ counted }) => counted.length > 0 === isCounted),
     );
-  return { review, waiting, last, counted: await part('counted', true), others: await part('others', false) };
+  const compared = await loadStatementComparison();
+  const lists = { counted: await part('counted', true), others: await part('others', false) };
+  return { review, waiting, last, compared, ...lists };
 }
 
 function sums(rows) {
@@ -77,7 +80,8 @@ function sums(rows) {
   });
 }
 
-function signatures({ review, waiting }) {
+function signatures({ review, waiting, compared }) {
+  if (compared.outcome?.answer?.comparison.agrees === false) return banner('bad', t('review.bankDiffers'));
   const { number, through, until, digest } = review;
   const say = (_, { isDone = false } = {}) =>
     t(isDone ? 'review.signed' : 'review.effect', { number, time: date(until, 'hour') });
@@ -98,7 +102,7 @@ function signatures({ review, waiting }) {
 }
 
 export function reviewTab(data) {
-  const { review, last, counted, others } = data;
+  const { review, last, counted, others, compared } = data;
   if (!review.isRunning) return h('p.empty', t('review.notRunning'));
   const period = t('reports.period', { first: date(review.since, 'hour'), last: date(review.until, 'hour') });
   return [
@@ -107,6 +111,7 @@ export function reviewTab(data) {
     panel(t('review.title', review), period, h('p', t('review.note')), sums(review.sums)),
     panel(t('review.counted'), null, exceptionList(counted, t('review.counted'), t('review.none'))),
     panel(t('audit.tab.exceptions'), null, exceptionList(others, t('audit.tab.exceptions'), t('review.none'))),
+    compared.accounts.length > 0 && statementComparison(compared),
     panel(t('review.signatures'), null, h('p', t('review.who')), signatures(data)),
   ];
 }

@@ -1,5 +1,6 @@
 // Audit: `#audit/TAB`. Members, Loans, Accounting and Reports are read on their own screens, without their forms.
 import { t } from '../../i18n.js';
+import { loadStatementComparison, statementComparison } from '../bank/comparison.js';
 import { head, tabs } from '../parts.js';
 import { loadAccess } from '../reports/access.js';
 import { forgetReport } from '../reports/long.js';
@@ -22,6 +23,11 @@ const TABS = {
   samples: { load: loadSamples, view: samplesTab, isOpen: () => true },
   overrides: { load: loadOverrides, view: overridesTab, isOpen: (access) => access.covers('loans') },
   exceptions: { load: loadExceptions, view: exceptionsTab, isOpen: () => holds('supervisors') },
+  statements: {
+    load: async () => ({ compared: await loadStatementComparison() }),
+    view: ({ compared }) => statementComparison(compared),
+    isOpen: (access) => access.covers('books', 'accounts'),
+  },
   access: { load: loadAccessLog, view: accessTab, isOpen: (access) => access.covers('books', 'accounts') },
   engagements: { load: loadEngagementList, view: engagementsTab, isOpen: () => true },
 };

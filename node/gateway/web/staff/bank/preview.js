@@ -9,16 +9,19 @@ import { list, listQuery } from '../list.js';
 import { movedDatesBanner } from '../moved_dates.js';
 import { badge, banner, keyFigure, panel } from '../parts.js';
 import { person, personText } from '../people.js';
-import { capitalised, selectField, selected } from '../reports/fields.js';
+import { capitalised, dayField, dayOfIso, isIsoDay, selectField, selected } from '../reports/fields.js';
 import { forgetReport, loadReport, whenReady } from '../reports/long.js';
+import { discrepancyList } from './discrepancies.js';
 import { lineButton } from './line_assignment.js';
+import { mayPrepare } from './roles.js';
 import { readColumns, writeRequest } from './upload.js';
 
 const LINES = 'statement-lines';
+const NEED_OPTIONS = ['statement.refused', 'reader.outside'];
 const UNMATCHED = ['none', 'undecided'];
 
 export function forgetFiles() {
-  for (const name of ['statement', 'dates', 'columns', 'closing', 'difference']) delete draft[name];
+  for (const name of ['statement', 'dates', 'columns', 'closing', 'since', 'until', 'difference']) delete draft[name];
   forgetReport();
 }
 
@@ -75,24 +78,36 @@ function storeButtons(outcome, { account, dates, columns }) {
   );
 }
 
-/** What a file can leave open. It is unfolded when the files were refused. @param {any} outcome @param {any} open */
+const optionalDay = (name, label) => ({
+  ...dayField(name, label),
+  read: (typed) => (typed ? (isIsoDay(typed) ? dayOfIso(typed) : null) : undefined),
+});
+
+/**
+ * What a file can leave open. It is unfolded when the files were refused.
+ * @param {any} outcome
+ * @param {any} [open] the account of an import; a comparison has none
+ */
 export function readingOptions(outcome, open) {
   const orders = ['', 'dmy', 'mdy'].map((order) => [order, t(`bank.dates.${order || 'file'}`)]);
   const fields = [
     selectField('dates', t('bank.dates'), orders),
     { name: 'columns', label: t('bank.columns'), placeholder: 'day,text,debit,credit,balance' },
     balanceField('closing', t('bank.closingField'), false),
+    optionalDay('since', t('bank.firstDay')),
+    !open?.pending && optionalDay('until', t('bank.lastDay')),
   ];
-  const submit = ({ columns, closing }) => {
-    const options = { dates: selected('dates', orders) || undefined, columns: readColumns(columns), closing };
+  const submit = ({ columns, closing, since, until }) => {
+    const dates = selected('dates', orders) || undefined;
+    const options = { dates, columns: readColumns(columns), closing, since, until };
     readAgain({ options, assignments: [], line: null });
   };
   return h(
     'details.reading-options',
-    { open: outcome?.problem?.slug === 'statement.refused' || Boolean(draft.statement.options) },
+    { open: NEED_OPTIONS.includes(outcome?.problem?.slug) || Boolean(draft.statement.options) },
     h('summary', t('bank.options')),
     form(fields, t('bank.readAgain'), submit, 'second'),
-    storeButtons(outcome, open),
+    open && storeButtons(outcome, open),
   );
 }
 
@@ -135,6 +150,22 @@ function gapNotice({ gap, closing, books, calls, request }) {
         form([field], t('continue'), readAgain, 'second'),
       ),
   ];
+}
+
+function correctionCard(preview, { pending }) {
+  const { toCorrect, corrections, warnings, discrepancies } = preview;
+  const correct = () => review(writeRequest({ request: corrections }), { done: forgetFiles });
+  return (
+    warnings.length + discrepancies.length > 0 &&
+    panel(
+      t('bank.discrepancies'),
+      null,
+      toCorrect > 0 &&
+        banner('bad', t('bank.toCorrect', { n: toCorrect }), t(`bank.toCorrect.${pending ? 'reject' : 'note'}`)),
+      discrepancyList(preview),
+      toCorrect > 0 && !pending && mayPrepare() && h('div.buttons', signButton(t('bank.correctEntries'), correct)),
+    )
+  );
 }
 
 function verdict(preview, open) {
@@ -203,5 +234,6 @@ const lineList = ({ lines, lineCount }, open) =>
 export const previewCards = (outcome, open) =>
   whenReady(outcome, ({ preview }) => [
     figures(preview),
+    correctionCard(preview, open),
     panel(t('bank.newEntries'), null, verdict(preview, open), lineList(preview, open)),
   ]);

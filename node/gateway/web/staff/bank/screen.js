@@ -6,6 +6,7 @@ import { call } from '../../rpc.js';
 import { head, tabs } from '../parts.js';
 import { forgetReport } from '../reports/long.js';
 import { mayOpen } from '../screens.js';
+import * as comparison from './comparison.js';
 import * as connectors from './connectors.js';
 import * as items from './items.js';
 import * as payouts from './payouts.js';
@@ -21,6 +22,7 @@ const TABS = {
   connectors,
   payroll,
   reconciliation,
+  comparison,
 };
 
 export const enter = forgetReport;

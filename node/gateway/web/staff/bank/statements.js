@@ -32,7 +32,7 @@ export async function load([wanted], accounts) {
   const mayApprove = Boolean(approval?.found?.actions.includes('approve'));
   const takesFiles = open.pending ? mayApprove : mayPrepare();
   // Files that were chosen for an import are no second copy of a batch that a colleague has filed since.
-  if (draft.statement && draft.statement.request !== open.pending?.request) forgetFiles();
+  if (draft.statement && (draft.statement.compared || draft.statement.request !== open.pending?.request)) forgetFiles();
   const choices = draft.statement?.line && (await loadChoices(draft.statement.line));
   return { open, takesFiles, choices, outcome: takesFiles && draft.statement && (await loadPreview(open)) };
 }

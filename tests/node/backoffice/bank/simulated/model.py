@@ -87,8 +87,8 @@ class SimulatedBank:
         self.bookings.append(booking)
         return booking
 
-    def draw_payment(self):
-        member = self.draw.choice(self.members)
+    def draw_payment(self, member=None):
+        member = member or self.draw.choice(self.members)
         reference = format_reference("M", member) if self.draw.random() < 0.75 else ""
         return Payment(member, self.draw.choice(AMOUNTS), reference)
 
@@ -120,7 +120,7 @@ class SimulatedBank:
 
     def _batch(self):
         if not self.is_mobile:
-            payments = [self.draw_payment() for _ in range(self.draw.randint(2, 3))]
+            payments = list(map(self.draw_payment, self.draw.sample(self.members, self.draw.randint(2, 3))))
             self.book("batch", sum(one.amount for one in payments) - self.draw.choice((0, CHARGE)), *payments)
 
     def _fee(self):

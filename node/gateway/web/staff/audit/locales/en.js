@@ -4,6 +4,7 @@ export const TEXTS = {
   'audit.tab.samples': 'Samples',
   'audit.tab.overrides': 'Overrides',
   'audit.tab.exceptions': 'Exceptions',
+  'audit.tab.statements': 'Bank statements',
   'audit.tab.access': 'Access log',
   'audit.tab.engagements': 'Engagements',
   'audit.notCovered': 'Your engagement does not cover this part of the books.',

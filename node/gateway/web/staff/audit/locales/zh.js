@@ -4,6 +4,7 @@ export const TEXTS = {
   'audit.tab.samples': '抽样',
   'audit.tab.overrides': '破例审批',
   'audit.tab.exceptions': '例外事项',
+  'audit.tab.statements': '银行对账单',
   'audit.tab.access': '查阅记录',
   'audit.tab.engagements': '查账委托',
   'audit.notCovered': '您的委托不包括这部分账目。',

@@ -68,9 +68,9 @@ def test_the_statement_knows_a_payment_by_its_receipt_and_warns_if_it_went_to_so
     assert free(machine.town.coop, 33) == cents(START["members"]["33"]["free"]) + 2_240_00
     machine.town.coop.wait(DAY)
     line = f"bank import paybill {FOLDER / 'statement.csv'} --dry-run"
-    preview = machine.town.json(BOOKKEEPER, line)
-    assert (preview["known"], [one["member"] for one in preview["misdirected"]]) == (1, [33])
-    assert "to member 33, but its reference names somebody else" in machine.town.ok(BOOKKEEPER, line)
+    code, said = machine.town.run(BOOKKEEPER, line)
+    assert code == 1 and "1 known" in said and "the bank lists another payer" in said
+    assert "to member 33, but its reference names somebody else" in said
 
 
 def test_officers_appoint_release_and_revoke_by_commands(paybill_town, tmp_path):

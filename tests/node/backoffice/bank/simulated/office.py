@@ -77,7 +77,14 @@ class Office:
         cuts = [cut_days(self.bank, *period) for period in periods or [(first, last)]]
         cuts = [cut for cut in cuts if cut.bookings or form in ("mt940", "camt", "ofx")]
         self.draw.shuffle(cuts)
-        return self.read(form, *cuts) if cuts else None
+        if not cuts:
+            return None
+        # The monthly review would mend a day that is counted twice, and so hide it from the final check.
+        download, listed = self.read(form, *cuts), {one for cut in cuts for one in cut.bookings}
+        assert Counter((one.day, one.amount) for one in download.entries) == Counter(
+            (one.day, one.amount) for one in listed
+        ), "The files were not joined to what the bank has listed."
+        return download
 
     def build(self, download, until=None):
         return build_batch(self.view, self.account, download, Payers(), self.coop.today, until, self.notes)

@@ -90,6 +90,10 @@ def import_statement(
     if assign:
         params["assignments"] = parse_assignments(batch, assign)
         batch = bank.fetch_batch(actor.signer, "bank_previewStatement", account=linked["account"], **params)
+    _file(actor, linked, batch, dry_run)
+
+
+def _file(actor: Actor, linked: dict[str, Any], batch: dict[str, Any], dry_run: bool) -> None:
     lines = describe_batch(actor.words, linked, batch) + [
         tr(
             "Suggested: {option} ({text})",

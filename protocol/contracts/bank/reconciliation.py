@@ -34,7 +34,8 @@ from protocol.vm.view import View
 
 REMITTANCES_MAX: Final = 32
 """Waiting payments of employers that a reconciliation looks at, within the gas that a part has left."""
-_SCHEDULES_MAX: Final = 6
+SCHEDULES_MAX: Final = 6
+"""Unpaid schedules of each of those employers, likewise."""
 
 
 def reconcile(ctx: Context, number: int, batch: Batch, statement: Statement) -> None:
@@ -87,7 +88,7 @@ def _summarise_unidentified(ctx: Context, asset: int) -> Waiting:
         if (item.asset, item.target.kind, item.target.number) != (asset, TargetKind.EMPLOYER, employer):
             continue
         if employer not in owed:
-            months = islice(SCHEDULES.scan_index(view, UNPAID, employer), _SCHEDULES_MAX)
+            months = islice(SCHEDULES.scan_index(view, UNPAID, employer), SCHEDULES_MAX)
             owed[employer] = sum([get_schedule(view, employer, month).owed for _, _, month in months])
         share = min(max(item.left, 0), owed[employer])
         amount, owed[employer] = amount - share, owed[employer] - share

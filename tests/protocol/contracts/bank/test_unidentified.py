@@ -16,12 +16,18 @@ from tests.protocol.contracts.bank.payroll_coop import (
 
 @pytest.mark.parametrize(
     ("remitted", "looked_at", "unidentified", "days_ago"),
-    [(1_800_00, 1, 700_00, 1), (3_200_00, 1, 900_00, 2), (1_800_00, 0, 2_500_00, 2)],
+    [
+        (1_800_00, (1, 1), 700_00, 1),
+        (3_200_00, (1, 1), 900_00, 2),
+        (1_800_00, (0, 1), 2_500_00, 2),
+        (1_800_00, (1, 0), 2_500_00, 2),
+    ],
 )
 def test_only_what_no_schedule_awaits_is_unidentified(
     monkeypatch, remitted, looked_at, unidentified, days_ago
 ):
-    monkeypatch.setattr(reconciliation, "REMITTANCES_MAX", looked_at)
+    monkeypatch.setattr(reconciliation, "REMITTANCES_MAX", looked_at[0])
+    monkeypatch.setattr(reconciliation, "SCHEDULES_MAX", looked_at[1])
     coop = employed()
     join(coop, coop.staff[0], 3_000_00)
     make_deduction_list(coop)

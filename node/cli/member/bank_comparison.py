@@ -1,6 +1,7 @@
 """`coop bank compare`: hold any period of the books against one's own download."""
 
 from collections.abc import Sequence
+from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
@@ -11,7 +12,7 @@ from node.cli.member.bank_read import Columns, Currency, Dates, reading_options
 from node.cli.member.member_session import session, tr
 from node.client import bank
 from node.client.statements.model import Options
-from node.common.failure import Exit
+from node.common.failure import Exit, Failure
 from node.common.i18n.message import _
 from node.common.journal.memo_text import format_line
 from node.common.journal.postings import format_day
@@ -78,7 +79,9 @@ def compare_statements(
     actor: Actor, review: dict[str, Any], named: Sequence[str]
 ) -> tuple[list[dict[str, Any]], list[str]]:
     """Compare the files of `coop controls review --statement`, and name the accounts that have none."""
-    accounts, files = actor.client.call("bank_accounts")["value"], dict[int, list[Path]]()
+    accounts, files = [], dict[int, list[Path]]()
+    with suppress(*([] if named else [Failure])):  # A co-op need not have adopted the contract bank.
+        accounts = actor.client.call("bank_accounts")["value"]
     for text in named:
         name, __, path = text.partition("=")
         files.setdefault(find_account(accounts, name)["account"], []).extend([Path(path)] if path else [])

@@ -92,12 +92,16 @@ class SimulatedBank:
         reference = format_reference("M", member) if self.draw.random() < 0.75 else ""
         return Payment(member, self.draw.choice(AMOUNTS), reference)
 
-    def play_day(self):
-        """End today, and book the entries of the next day."""
+    def end_day(self):
+        """Sweep the account, and begin a day on which nothing has happened yet."""
         moved = sum(one.amount for one in self.list_bookings(self.today, self.today))
         if self.is_swept and moved:
             self.book("sweep", -moved)
         self.today += 1
+
+    def play_day(self):
+        """End today, and book the entries of the next day."""
+        self.end_day()
         self._settle_pending()
         for _ in range(self.draw.choice((0, 0, 1, 1, 2, 3))):
             payment = self.draw_payment()

@@ -75,7 +75,8 @@ def play_month(seed):
     draw, formats = random.Random(seed), FORMATS[seed % len(FORMATS)]
     office = open_office(draw, formats, is_swept=draw.random() < 0.5)
     for day in range(DAYS + 1):
-        office.bank.play_day()
+        # Nothing happens after the month, or an entry could move to a day that the check does not count.
+        (office.bank.play_day if day < DAYS else office.bank.end_day)()
         if day == DAYS or (day and draw.random() < 0.25):
             office.catch_up()
             office.import_days()

@@ -57,11 +57,12 @@ def test_a_warning_by_phone_outlives_any_refusal(
     start_takeover(post)
     post.work()
     post.work(2 * 3_600)
-    assert post.notifier.check_health().warning_since
+    during = post.notifier.check_health()
     post.hook.status, post.hook.answer, post.hook.posts = 201, b"Success", []
     post.work(3_600)
     post.work(3_600)
-    assert len(post.hook.posts) == 1 and not post.notifier.check_health().warning_since
+    assert len(post.hook.posts) == 1
+    assert during.warning_since and not post.notifier.check_health().warning_since
 
 
 def test_an_empty_sms_account_keeps_the_queue_and_gets_one_attempt(post: Post) -> None:

@@ -7,6 +7,7 @@ import random
 import sys
 import time
 from collections import Counter
+from contextlib import nullcontext
 from functools import cache
 
 from protocol.contracts.bank.keys import digest_number
@@ -23,6 +24,7 @@ from tests.node.backoffice.bank.simulated.model import (
     SimulatedBank,
     name_of,
 )
+from tests.node.backoffice.bank.simulated.mpesa_months import open_player
 from tests.node.backoffice.bank.simulated.office import Office
 from tests.protocol.contracts.bank.banked import link
 from tests.protocol.contracts.bank.paying_out import add_destination, money, paying, request, send_batch
@@ -125,11 +127,11 @@ def _explains(choices, lacking, used):
     return False
 
 
-def main(count=1_000, first=0):
+def main(count=1_000, first=0, *, play=play_month):
     seen, failed, began = Counter(), [], time.process_time()
     for seed in range(first, first + count):
         try:
-            seen += play_month(seed)
+            seen += play(seed)
         except AssertionError as failure:
             failed.append(seed)
             print(f"seed {seed}: {str(failure)[:300]}")
@@ -139,4 +141,6 @@ def main(count=1_000, first=0):
 
 
 if __name__ == "__main__":
-    sys.exit(main(*map(int, sys.argv[1:])))
+    numbers = [int(word) for word in sys.argv[1:] if word != "--mpesa"]
+    with open_player() if "--mpesa" in sys.argv else nullcontext(play_month) as player:
+        sys.exit(main(*numbers, play=player))

@@ -7,6 +7,8 @@ pay-out failed that the product lets them.
 
 import random
 from collections import Counter
+from contextlib import contextmanager
+from functools import partial
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import NamedTuple
@@ -242,11 +244,8 @@ def play_mpesa_month(paybill_coop, seed):
     return counts
 
 
-def play_mpesa_months(seeds):
-    """Play months outside pytest; returns how often each thing has happened in all of them."""
+@contextmanager
+def open_player():
+    """Found the co-op once, and yield what plays a month of it by its seed."""
     with TemporaryDirectory() as folder:
-        coop, counts = found_mobile_money_day(Path(folder) / "store"), Counter()
-        for seed in seeds:
-            counts += play_mpesa_month(coop, seed)
-            print(f"M-Pesa month {seed} is right.", flush=True)
-    return counts
+        yield partial(play_mpesa_month, found_mobile_money_day(Path(folder) / "store"))

@@ -6,6 +6,8 @@ import time
 import pytest
 
 from node.backoffice.connectors.payouts import RESULT_SECONDS
+from node.backoffice.connectors.runner import _POLL_PAUSES_MAX
+from node.common.outages import compute_retry_delay
 from node.common.service_health import CONNECTOR_FAILING_SECONDS, list_connector_warnings
 from protocol.contracts.bank.references import format_reference
 from tests.node.backoffice.connectors.daraja import B2C, PULL, STATUS, Plan
@@ -50,6 +52,7 @@ def test_the_pages_before_a_failure_are_posted_and_the_rest_is_asked_for_again(m
     for _ in range(20):
         machine.round(60)
     assert daraja.requests[PULL] - polls == 2 * 4, "after 1, 6, 11 and 16 minutes"
+    assert compute_retry_delay(_POLL_PAUSES_MAX) == 5 * 60
     (alert,) = machine.list_alerts()
     assert "paybill has failed for 20 min" in alert
     daraja.refuse = lambda path, body: None

@@ -15,7 +15,7 @@ from typing import Final, NoReturn, TypeAlias, TypeVar
 
 import msgpack
 
-from protocol.errors import Code, Detail, Rejected
+from protocol.errors import MACHINE_ERRORS, Code, Detail, Rejected
 from protocol.params import DECODE_DEPTH_MAX, DECODE_LIST_ITEMS_MAX
 
 Value: TypeAlias = "int | bytes | str | bool | tuple[Value, ...] | None"
@@ -30,6 +30,7 @@ SMALL_BYTES: Final = 512
 """msgpack reserves room for an array when it reads its length. Lengths that nothing follows cost little in so
 few bytes; more are gone through first."""
 
+_PASSED_ON: Final = (Rejected, *MACHINE_ERRORS)
 _LONG_LIST_ITEMS: Final = 32
 _UNPACKER_DEPTH: Final = 1_024
 _ARRAY_HEADS: Final = frozenset((*range(0x90, 0xA0), 0xDC, 0xDD))
@@ -107,7 +108,7 @@ def decode_unchecked(data: bytes, size_bytes_max: int, values_max: int = INT_MAX
         )
         # Comparing with the canonical spelling refuses long integers, long headers and trailing bytes.
         canonical = _pack(value)
-    except (Rejected, MemoryError):
+    except _PASSED_ON:
         raise
     except Exception as failure:  # msgpack raises many kinds; none of them may leave this function
         _walk(data, values_max)
@@ -147,7 +148,7 @@ def decode_own(data: bytes) -> Value:
     """
     try:
         value: Value = msgpack.unpackb(data, use_list=False)
-    except MemoryError:
+    except MACHINE_ERRORS:
         raise
     except Exception as failure:
         raise AssertionError(f"not bytes of our own: {type(failure).__name__}") from failure
@@ -331,7 +332,7 @@ def _walk(data: bytes, values_max: int) -> None:
                 unpacker.unpack()
             while outer and not left:
                 left = outer.pop()
-    except (Rejected, MemoryError):
+    except _PASSED_ON:
         raise
     except (IndexError, msgpack.OutOfData):
         raise _explain(ValueError) from None

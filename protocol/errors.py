@@ -13,6 +13,7 @@ person reads are `node/common/error_catalog.py`, the numbers that JSON-RPC shows
 
 from dataclasses import dataclass
 from enum import IntEnum
+from typing import Final
 
 
 class Code(IntEnum):
@@ -129,6 +130,18 @@ class CallFailed(Exception):
 
 class MachineFailure(Exception):
     """This machine cannot go on, though others may. It never becomes a refusal, a receipt or a fault."""
+
+
+MACHINE_ERRORS: Final = (
+    MachineFailure,
+    MemoryError,
+    RecursionError,
+    OSError,
+    ImportError,
+    SystemError,
+    Warning,
+)
+"""Another node may not meet these at the same place, so a verdict that rests on one would fork the chain."""
 
 
 class VersionsMissing(MachineFailure):

@@ -13,7 +13,7 @@ from dataclasses import dataclass, replace
 from typing import Any, Final, TypeAlias, cast
 
 from protocol.codec import Value
-from protocol.errors import CallFailed, Code, Reason, Rejected
+from protocol.errors import MACHINE_ERRORS, CallFailed, Code, Reason, Rejected
 from protocol.params import PLUGIN_ID_MIN, PLUGIN_LAYER_MIN
 from protocol.types import ContractId
 from protocol.vm import contract as vm
@@ -262,7 +262,7 @@ def _guard_query(query: Query, name: str, wrap: Callable[[QueryContext], object]
         try:
             result = run(wrap(ctx), *arguments)
             is_typed = holds(result)
-        except (RecursionError, MemoryError):
+        except MACHINE_ERRORS:
             raise
         except CallFailed as failure:
             raise Rejected(failure.code, f"{name}.{query.name}: {failure.reason.rule}") from None
@@ -285,7 +285,7 @@ def _guard_invariant(invariant: Invariant) -> vm.Invariant:
         try:
             told = tuple([(records.table.parts(key), read(old), read(new)) for key, old, new in changes])
             return holds(told) is True
-        except (RecursionError, MemoryError):
+        except MACHINE_ERRORS:
             raise
         except Exception:
             return False

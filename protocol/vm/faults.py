@@ -9,22 +9,11 @@ differ between releases and versions of Python, so they go to the shell as a `Fa
 from dataclasses import dataclass
 from typing import Final
 
-from protocol.errors import Code, MachineFailure, Rejected
+from protocol.errors import MACHINE_ERRORS, Code, Rejected
 from protocol.vm.view import View
 
 FAULT_RULE: Final = "vm.fault"
 """The rule in the receipt of a job that faulted."""
-
-_OF_THE_MACHINE: Final = (
-    MachineFailure,
-    MemoryError,
-    RecursionError,
-    OSError,
-    ImportError,
-    SystemError,
-    Warning,
-)
-"""Another node may not meet these at the same place, so containing one would fork the chain."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -58,4 +47,4 @@ class Faulted(Rejected):
 
 def is_fault(view: View, error: Exception) -> bool:
     """Return whether every node that runs the same code on the same state meets this exception."""
-    return not view.has_failed_to_read and not isinstance(error, _OF_THE_MACHINE)
+    return not view.has_failed_to_read and not isinstance(error, MACHINE_ERRORS)

@@ -181,3 +181,22 @@ def test_a_fault_has_the_name_that_stored_receipts_quote(draws=5_000):
             ), data[-20:]
         else:
             codec._walk(data, codec.INT_MAX)
+
+
+@pytest.mark.parametrize("error", [MemoryError, RecursionError, SystemError])
+@pytest.mark.parametrize(
+    "decode",
+    [codec.decode_own, partial(codec.decode, size_bytes_max=9), partial(codec._walk, values_max=9)],
+)
+def test_a_failure_of_the_machine_is_no_verdict_on_the_data(monkeypatch, decode, error):
+    def fail(*_, **__):
+        raise error
+
+    class Unpacker(msgpack.Unpacker):
+        unpack = fail
+
+    monkeypatch.setattr(msgpack, "unpackb", fail)
+    if getattr(decode, "func", None) is codec._walk:
+        monkeypatch.setattr(msgpack, "Unpacker", Unpacker)
+    with pytest.raises(error):
+        decode(codec.encode((1, 2)))

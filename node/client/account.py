@@ -579,7 +579,6 @@ class Prepared:
         """
         sender, draft, context = self._sender, self._draft, self._sender.context
         if self._is_sent:
-            # A gateway refuses a copy that has expired, even if the first one was executed.
             entry = context.outbox.find(self.sign().id)
             return fetch_success(sender, self.sign().id) if entry is None else resend(context, entry)
         if not allow_duplicate:

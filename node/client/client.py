@@ -129,7 +129,7 @@ class Client(Reader):
         """Send a transaction of the outbox again, byte for byte, and return its receipt.
 
         It is never executed twice. If the gateway shows records only to their member, call `account` for the
-        sender first, or the outcome stays unknown. For a transaction that has left the outbox, this only
+        sender first, or its receipt cannot be verified. For a transaction that has left the outbox, this only
         returns the receipt.
 
         Raises:

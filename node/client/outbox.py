@@ -1,22 +1,23 @@
 """Signed transactions without a receipt, saved on disk so that they are resent and not signed twice.
 
-A transaction leaves the folder when its receipt is saved, when it was refused or has failed, or when a block
-is later than its expiry. No silence of a node ends it.
+A transaction leaves the folder when its receipt is saved, when it has failed, when no node has taken it, or
+when a gateway refuses it for good. No silence of a node ends it.
 
 It says nothing to people; sending is in `submit.py`.
 """
 
 from enum import StrEnum
 from pathlib import Path
-from typing import Final
+from typing import Any, Final
 
 import msgspec
 
 from node.client.instructions import list_calls, name_call
 from node.client.profile import Profile
 from node.client.rpc import NOT_YOURS, RpcClient
+from node.client.transactions import WAIT_MS, fetch_or_send
 from node.common.errors import disk_errors
-from node.common.failure import Failure, slug_of
+from node.common.failure import Exit, Failure, slug_of
 from node.common.files import sync, write_whole
 from node.common.i18n.message import _
 from node.common.i18n.shared_messages import SENTENCE, UNREADABLE_FILE
@@ -81,26 +82,59 @@ class Unanswered(msgspec.Struct, frozen=True):
         other = [_summarise(call, is_retyped) for call in calls]
         return (self.signed.tx.actors, own) == (actors, other)
 
+    def send_again(self, client: RpcClient, wait_ms: int = WAIT_MS) -> dict[str, Any]:
+        """Return its receipt as JSON-RPC writes it, sending it again if necessary.
+
+        Raises:
+            Failure: there is no receipt. Unless the failure `is_final`, there may be one later or elsewhere.
+        """
+        try:
+            return fetch_or_send(client, self.signed, wait_ms)
+        except Failure as failure:
+            if slug_of(failure) != "tx.expired" or failure.is_final or failure.is_applied_unknown:
+                raise
+            return self._ask_earlier_release(client, failure)
+
     def fetch_status(self, client: RpcClient) -> TxStatus:
-        """Ask what has become of it.
+        """Ask what has become of it, without giving it another chance to be executed.
 
         Raises:
             Failure: the node does not answer.
         """
         try:
-            # The block first: what is not found after it was in none up to it.
-            is_late = (
-                client.call("chain_getHeader", block="latest")["time"] // 1_000 > self.signed.tx.valid_until
-            )
-            if status := _fetch_final_status(client, self.ref):
-                return status
-            # A node that began with a later snapshot has not seen the blocks that could hold it.
-            client.call("chain_getHeader", block=self.record.height + 1)
+            if self._has_expired(client):
+                receipt = self.send_again(client, 0)
+            else:
+                receipt = client.call("tx_getReceipt", id=self.ref)["receipt"]
         except Failure as failure:
-            if slug_of(failure) not in ("chain.pruned", "chain.height_unavailable"):
+            if failure.exit_code is Exit.UNREACHABLE:
                 raise
-            return TxStatus.OPEN
-        return TxStatus.EXPIRED if is_late else TxStatus.OPEN
+            return TxStatus.EXPIRED if failure.is_final else TxStatus.OPEN
+        return TxStatus.COMMITTED if receipt["ok"] else TxStatus.FAILED
+
+    def _has_expired(self, client: RpcClient) -> bool:
+        return bool(
+            client.call("chain_getHeader", block="latest")["time"] // 1_000 > self.signed.tx.valid_until
+        )
+
+    def _ask_earlier_release(self, client: RpcClient, refusal: Failure) -> dict[str, Any]:
+        """Decide in the place of a gateway that answers `tx.expired` without looking for a receipt."""
+        url = client.url_in_use
+        # The block first: what is not found after it was in none up to it.
+        is_late = self._has_expired(client)
+        try:
+            return dict(client.call("tx_getReceipt", id=self.ref)["receipt"])
+        except Failure as failure:
+            # A gateway that keeps records private says of an unknown transaction that it is not the caller's.
+            # It says the same of a committed one to an anonymous caller, who therefore learns nothing.
+            if slug_of(failure) != "tx.unknown" and not (
+                slug_of(failure) == NOT_YOURS and client.is_signed_in
+            ):
+                raise
+        # This fails on a node that began with a later snapshot, and so lacks the blocks that could hold it.
+        client.call("chain_getHeader", block=self.record.height + 1)
+        refusal.is_final = is_late and client.url_in_use == url
+        raise refusal
 
 
 class Outbox:
@@ -183,16 +217,3 @@ def _summarise(call: Value, is_retyped: bool) -> Value:
     if named := name_call(call):
         return named.name, *[value for name, value in named.arguments.items() if name != "memo"]
     return call
-
-
-def _fetch_final_status(client: RpcClient, ref: str) -> TxStatus | None:
-    try:
-        status = client.call("tx_get", id=ref)["status"]
-    except Failure as failure:
-        # A gateway that keeps records private says of an unknown transaction that it is not the caller's.
-        # It says the same of a committed one to an anonymous caller, who therefore learns nothing from it.
-        slug = slug_of(failure)
-        if slug not in ("tx.unknown", "tx.fault") and not (slug == NOT_YOURS and client.is_signed_in):
-            raise
-        return None
-    return TxStatus(status) if status in (TxStatus.COMMITTED, TxStatus.FAILED) else None

@@ -14,7 +14,7 @@ from urllib.parse import urlsplit
 
 import msgspec
 
-from node.common.failure import Exit, Failure, failure_of_rpc, slug_of
+from node.common.failure import Exit, Failure, failure_of_rpc, mark_unknown, slug_of
 from node.common.host_names import encode_host
 from node.common.i18n.message import Message, _
 from node.common.i18n.shared_messages import SENTENCE_ABOUT
@@ -29,9 +29,14 @@ FIND_KEY: Final = "member_findKey"
 """Its refusal is of the key that it was asked about, not of the caller's."""
 
 ASK_ANOTHER: Final = frozenset(
-    {"rpc.unreachable", "rpc.unusable", "rpc.rate", "node.not_ready", "node.unreachable", "node.timeout"}
+    {
+        *("rpc.unreachable", "rpc.unusable", "rpc.rate"),
+        *("node.not_ready", "node.unreachable", "node.timeout", "tx.history_missing"),
+    }
 )
 """Failures after which another gateway may do what this one did not."""
+_AFTER_RELAYING: Final = (INTERNAL, "tx.fault")
+"""Earlier releases answer these with `not_applied`, even if the node has passed the transaction on."""
 
 CONNECT_SECONDS: Final = 10.0
 """From the first packet to a connection."""
@@ -113,13 +118,12 @@ class RpcClient:
             self._spare = self.find_spare() if slug_of(failure) in ASK_ANOTHER else None
             if self._spare is None:
                 raise
-            is_applied_unknown = failure.is_applied_unknown
+            may_have_taken = (failure.if_first or failure).is_applied_unknown
         try:
             return self._call_spare(self._spare, method, params)
         except Failure as failure:
-            if is_applied_unknown and not failure.is_applied_unknown:
-                # The first one may have taken it all the same.
-                failure.is_applied_unknown, failure.exit_code = True, Exit.UNKNOWN
+            if may_have_taken and not failure.is_final:
+                mark_unknown(failure)
             raise
 
     def _call_spare(self, spare: "RpcClient", method: str, params: dict[str, Any]) -> Any:
@@ -135,6 +139,11 @@ class RpcClient:
     def is_signed_in(self) -> bool:
         """Return whether the gateway in use is shown a member's proof."""
         return self._is_signed_in if self._spare is None else self._spare.is_signed_in
+
+    @property
+    def url_in_use(self) -> str:
+        """Return the address of the gateway that has answered the last call."""
+        return self.url if self._spare is None else self._spare.url_in_use
 
     def sign_in(self) -> None:
         """Show a proof from now on, if there is one to be had, without waiting for a refusal."""
@@ -159,9 +168,8 @@ class RpcClient:
             answer = self._post(body, sends=sends)
         if isinstance(answer, dict) and isinstance(answer.get("error"), dict):
             failure = failure_of_rpc(answer["error"], self.language)
-            if sends and slug_of(failure) == INTERNAL:
-                # The gateway may have failed after it had passed the transaction on.
-                failure.is_applied_unknown, failure.exit_code = True, Exit.UNKNOWN
+            if sends and slug_of(failure) in _AFTER_RELAYING and not failure.is_applied_unknown:
+                mark_unknown(failure)
             raise failure
         if not isinstance(answer, dict) or "result" not in answer:
             raise self._unusable(_("its answer is not JSON-RPC"), sends)

@@ -17,9 +17,8 @@ from node.client.rpc import WRONG_KEY, RpcClient
 from node.client.simulation import check_success
 from node.client.transactions import send
 from node.common.errors import OperationError
-from node.common.failure import Exit, Failure, failure_of_error, slug_of
+from node.common.failure import Failure, failure_of_error, slug_of
 from node.common.i18n.message import _
-from protocol.addresses import format_tx_id
 from protocol.chain.receipt import decode_receipt
 from protocol.chain.transaction import SignedTransaction
 from protocol.codec import Value
@@ -58,8 +57,7 @@ def send_once(context: Context, signed: SignedTransaction, sender: Address, key:
     context.outbox.save(entry)
     context.observer.on_sending(entry.ref)
     try:
-        with refusals():
-            answer = send(context.rpc, signed)
+        answer = _send_first(context.rpc, signed)
     except Failure as failure:
         if failure.is_applied_unknown:
             raise unknown_outcome(context.profile, failure, entry) from None
@@ -68,21 +66,26 @@ def send_once(context: Context, signed: SignedTransaction, sender: Address, key:
     return _settle(context, entry, answer)
 
 
+def _send_first(rpc: RpcClient, signed: SignedTransaction) -> dict[str, Any]:
+    with refusals():
+        try:
+            return send(rpc, signed)
+        except Failure as failure:
+            raise failure.if_first or failure from None
+
+
 def resend(context: Context, entry: Unanswered) -> Receipt:
-    """Finish a transaction of the outbox. One that is in a block is not sent, since it may have expired.
+    """Send a transaction of the outbox again, and finish it if the gateway knows its outcome.
 
     Raises:
-        Refused: it has failed, or has expired without being executed.
+        Refused: it has failed, or was never executed and never will be.
         OutcomeUnknown: it may have taken effect.
     """
     try:
-        status = entry.fetch_status(context.rpc)
-        if status is not TxStatus.EXPIRED:
-            answer = (send if status is TxStatus.OPEN else fetch_or_send)(context.rpc, entry.signed)
+        answer = entry.send_again(context.rpc)
     except Failure as failure:
-        # A refusal of this copy says nothing about the first one.
-        raise unknown_outcome(context.profile, failure, entry) from None
-    if status is TxStatus.EXPIRED:
+        if not failure.is_final:
+            raise unknown_outcome(context.profile, failure, entry) from None
         context.outbox.remove(entry.signed.id)
         expired = Failure(
             _("The transaction was not processed, and never will be."),
@@ -90,18 +93,8 @@ def resend(context: Context, entry: Unanswered) -> Receipt:
             _("run the command again if you still want it"),
             label_of_refusal("tx.expired"),
         )
-        raise Refused(expired)
+        raise Refused(expired if slug_of(failure) == "tx.expired" else failure) from None
     return _settle(context, entry, answer)
-
-
-def fetch_or_send(rpc: RpcClient, signed: SignedTransaction) -> dict[str, Any]:
-    """Return the receipt of a transaction that is in a block, as JSON-RPC writes it."""
-    try:
-        return dict(rpc.call("tx_getReceipt", id=format_tx_id(signed.id))["receipt"])
-    except Failure as failure:
-        if failure.exit_code is Exit.UNREACHABLE:
-            raise
-        return send(rpc, signed)  # It is another member's, or this node is behind.
 
 
 def unknown_outcome(profile: Profile, failure: Failure, entry: Unanswered) -> OutcomeUnknown:

@@ -12,10 +12,11 @@ from typing import Any, Final
 import msgspec
 
 from node.client.rpc import RpcClient
-from node.common.failure import Failure
+from node.common.failure import Exit, Failure
 from node.common.i18n.message import _
 from node.common.i18n.shared_messages import NONE
 from node.common.parsing import fits_currency, normalise, parse_amount
+from protocol.addresses import format_tx_id
 from protocol.chain.genesis import Genesis
 from protocol.chain.transaction import (
     UNORDERED,
@@ -147,3 +148,17 @@ def send(client: RpcClient, signed: SignedTransaction, wait_ms: int = WAIT_MS) -
     """
     receipt: dict[str, Any] = client.call("tx_submitAndWait", tx="0x" + signed.raw.hex(), timeoutMs=wait_ms)
     return receipt
+
+
+def fetch_or_send(client: RpcClient, signed: SignedTransaction, wait_ms: int = WAIT_MS) -> dict[str, Any]:
+    """Return the receipt of a transaction that was sent before. Another signer's copy may have been executed.
+
+    Raises:
+        Failure: as `send`.
+    """
+    try:
+        return dict(client.call("tx_getReceipt", id=format_tx_id(signed.id))["receipt"])
+    except Failure as failure:
+        if failure.exit_code is Exit.UNREACHABLE:
+            raise
+    return send(client, signed, wait_ms)

@@ -271,7 +271,7 @@ _CHAIN: Final = (
         "chain.cursor_too_old",
         Retry.CHANGE,
         _("The cursor is not usable."),
-        _("{asked} is before {oldest}, or beyond the chain."),
+        _("{asked} is before {oldest}, the oldest event that this node keeps."),
         _("Start again from {oldest}."),
     ),
     Entry(
@@ -359,6 +359,14 @@ _CHAIN: Final = (
             "Ask another node; the operator of this one must install them and restart the node and the "
             "gateway."
         ),
+    ),
+    Entry(
+        1015,
+        "chain.cursor_ahead",
+        Retry.LATER,
+        _("This node has not reached the cursor yet."),
+        _("{asked} is beyond its newest block, {height}."),
+        _("Keep the cursor, and ask again later or at another node."),
     ),
 )
 
@@ -491,7 +499,7 @@ _TX: Final = (
         1117,
         "tx.fault",
         Retry.NEVER,
-        _("The software met an internal error, so nothing was applied."),
+        _("The software met an internal error."),
         _("A contract has a bug that this operation reaches."),
         _("Do not send it again. Tell the operator, whose node keeps a report in its faults folder."),
     ),
@@ -577,6 +585,13 @@ _TX: Final = (
         _("A number would become too large."),
         _("{detail} (limit {limit}, requested {actual})."),
         _("Use a smaller amount.", "error catalog"),
+    ),
+    _unknown(
+        1128,
+        "tx.history_missing",
+        _("This node cannot tell whether the transaction was executed."),
+        _("It can no longer be executed, and this node lacks the blocks up to {height}, which may hold it."),
+        _("Send it to a node that has those blocks, or look for it in the account's statement."),
     ),
     Entry(
         1130,

@@ -40,6 +40,8 @@ class Failure(Exception):
         label: The number and the name of the error, as in `E1210 ledger.funds`.
         exit_code: The exit code with which a command ends after it.
         is_applied_unknown: Whether a transaction may have taken effect all the same.
+        is_final: The gateway has shown that the submitted transaction was never executed and never will be.
+        if_first: The plain refusal that this is for a caller who has never sent the transaction before.
     """
 
     def __init__(
@@ -59,6 +61,13 @@ class Failure(Exception):
         self.label = label
         self.exit_code = exit_code
         self.is_applied_unknown = is_applied_unknown
+        self.is_final = False
+        self.if_first: Failure | None = None
+
+
+def mark_unknown(failure: Failure) -> None:
+    """Record that a transaction may have taken effect, whatever a failure says."""
+    failure.is_applied_unknown, failure.exit_code, failure.if_first = True, Exit.UNKNOWN, None
 
 
 def slug_of(failure: Failure) -> str:
@@ -100,23 +109,22 @@ def failure_of_rpc(error: dict[str, Any], language: str) -> Failure:
     data = error.get("data") or {}
     slug = str(data.get("slug", "rpc.internal"))
     code = Exit.REFUSED
-    is_unknown = data.get("outcome") == Outcome.UNKNOWN.value
-    if is_unknown:
-        code = Exit.UNKNOWN
-    elif slug in UNREACHABLE_SLUGS:
+    if slug in UNREACHABLE_SLUGS:
         code = Exit.UNREACHABLE
     elif slug == "tx.needs_signatures":
         code = Exit.MORE_SIGNATURES
     entry = by_slug(slug)
     text = fill(entry, language, dict(data.get("params") or {}))
-    return Failure(
-        verbatim(error.get("message") or text.what),
-        verbatim(data.get("why") or text.why),
-        verbatim(data.get("fix") or text.fix),
-        f"E{error.get('code', entry.number)} {slug}",
-        code,
-        is_applied_unknown=is_unknown,
-    )
+    what, why = verbatim(error.get("message") or text.what), verbatim(data.get("why") or text.why)
+    label = f"E{error.get('code', entry.number)} {slug}"
+    failure = Failure(what, why, verbatim(data.get("fix") or text.fix), label, code)
+    if data.get("outcome") == Outcome.UNKNOWN.value:
+        mark_unknown(failure)
+        if data.get("relayed") is False:
+            failure.if_first = Failure(what, why, verbatim(text.fix), label, code)
+    else:
+        failure.is_final = "relayed" in data  # Earlier releases say `not_applied` without knowing it.
+    return failure
 
 
 def failure_of_bug(bug: Exception) -> Failure:

@@ -1,16 +1,17 @@
 """RPC errors: a slug of the catalogue with its parameters, and its JSON form."""
 
 from collections.abc import Callable
-from typing import Any, Final
+from typing import Any, Final, NamedTuple
 
-from node.common.error_catalog import Entry, by_code, by_slug, fill
+from node.common.error_catalog import Entry, Outcome, by_code, by_slug, fill
 from node.common.i18n.message import Message, _
 from node.common.i18n.percent import write_percent
-from node.common.i18n.translation import detail_of
+from node.common.i18n.translation import detail_of, translate
 from protocol.chain.receipt import Receipt
 from protocol.errors import Rejected
 from protocol.money import date_from_days
 from protocol.vm.contract import Registry
+from protocol.vm.errors import Retry
 
 MONEY_RULES: Final = frozenset(
     {
@@ -36,18 +37,44 @@ DAY_RULES: Final = frozenset({"members.kyc_until", "shares.redeem_after", "surpl
 """Rules whose limit and actual value are days of the co-op's calendar."""
 
 
+_RESEND: Final = _(
+    "Do not sign it again. Send the same transaction later or to another node, until it has a receipt or is "
+    "refused for good."
+)
+_RESEND_IF_SENT: Final = _(
+    "If you have sent this transaction before, do not sign it again: send the same one later or to another "
+    "node. Otherwise: {fix}"
+)
+
+
+class Standing(NamedTuple):
+    """What a refusal says about a signed transaction.
+
+    Args:
+        is_final: It was never executed, and never will be.
+        is_relayed: This node may have passed it on.
+    """
+
+    is_final: bool
+    is_relayed: bool
+
+
 class RpcFailure(Exception):
     """Refuse a call with an entry of the catalogue.
 
     Args:
         slug: of the entry.
         params: fill the placeholders of its texts, and travel along.
+
+    Attributes:
+        standing: of the transaction, if the call has submitted one.
     """
 
     def __init__(self, slug: str, /, **params: Any) -> None:
         super().__init__(slug, params)
         self.entry = by_slug(slug)
         self.params = params
+        self.standing: Standing | None = None
 
 
 def failure_of_rejection(code: int, detail: str, **params: Any) -> RpcFailure:
@@ -98,22 +125,27 @@ def format_bound(rule: str, value: int | str | bytes | None, say_amount: Callabl
     return str(write_percent(value)) if rule.endswith("_bp") else None
 
 
-def error_object(entry: Entry, params: dict[str, Any], language: str) -> dict[str, Any]:
+def error_object(
+    entry: Entry, params: dict[str, Any], language: str, standing: Standing | None = None
+) -> dict[str, Any]:
     """Return the error object of JSON-RPC in a language; number and slug are the same in all of them."""
     text = fill(entry, language, params)
-    return {
-        "code": entry.number,
-        "message": text.what,
-        "data": {
-            "slug": entry.slug,
-            "why": text.why,
-            "fix": text.fix,
-            "retry": entry.retry.value,
-            "outcome": entry.outcome.value,
-            "params": encode_params(params),
-            "doc": f"/e/{entry.number}",
-        },
+    data: dict[str, Any] = {
+        "slug": entry.slug,
+        "why": text.why,
+        "fix": text.fix,
+        "retry": entry.retry.value,
+        "outcome": entry.outcome.value,
+        "params": encode_params(params),
+        "doc": f"/e/{entry.number}",
     }
+    if standing is not None:
+        data["relayed"] = standing.is_relayed
+        if not standing.is_final and entry.outcome is Outcome.NOT_APPLIED:
+            fix = _RESEND if standing.is_relayed else _RESEND_IF_SENT(fix=text.fix)
+            data |= {"outcome": Outcome.UNKNOWN.value, "retry": Retry.SAME.value}
+            data["fix"] = translate(fix, language)
+    return {"code": entry.number, "message": text.what, "data": data}
 
 
 def encode_params(params: dict[str, Any]) -> dict[str, Any]:

@@ -17,7 +17,7 @@ import msgspec
 
 from node.common.i18n.message import _
 from node.common.i18n.translation import as_message
-from node.common.rpc_errors import RpcFailure, error_object, failure_of
+from node.common.rpc_errors import RpcFailure, Standing, error_object, failure_of
 from node.gateway.json_text import BadJson, count_values, parse_json, write_json
 from node.gateway.request_resources import Work
 from protocol.errors import Rejected, VersionsMissing
@@ -37,6 +37,8 @@ BATCH_WORK_MS_MAX: Final = 5_000
 """Once a batch is beyond either, its further calls are refused. A call that has begun is answered whole."""
 PARAM_ALIASES: Final = {"class": "class_"}
 """Second names of params whose own is a reserved word of most languages."""
+SUBMISSIONS: Final = ("tx_submit", "tx_submitAndWait")
+"""The methods whose refusals say where a transaction stands; `outcomes.py` decides that."""
 _VALUE_BYTES: Final = 100
 """Memory of a parsed value, beside its characters."""
 
@@ -207,6 +209,8 @@ class Dispatcher(Generic[C]):
             if not reply.is_notification:
                 reply.text = write_json({"jsonrpc": "2.0", "result": result, "id": reply.id})
             return
+        if reply.method in SUBMISSIONS and failure.standing is None:  # It has not run, or has broken off.
+            failure.standing = Standing(is_final=False, is_relayed=failure.entry.slug == "rpc.internal")
         self._on_call(reply.method, failure.entry.number)
         # A notification is not answered; what is no request at all is, with id null (specification, 5).
         if not reply.is_notification:
@@ -319,7 +323,7 @@ def _refusal(call_id: str | int | None, failure: RpcFailure, language: str) -> d
         call_id = failure.call_id
     return {
         "jsonrpc": "2.0",
-        "error": error_object(failure.entry, failure.params, language),
+        "error": error_object(failure.entry, failure.params, language, failure.standing),
         "id": call_id,
     }
 

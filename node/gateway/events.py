@@ -126,13 +126,15 @@ def parse_cursor(text: str | None, head: Height, base: Height) -> Cursor:
         base: height of the snapshot that the store began with: events are kept above it.
 
     Raises:
-        RpcFailure: chain.cursor_too_old: outside what is kept, or beyond the chain.
+        RpcFailure: chain.cursor_too_old, chain.cursor_ahead.
     """
     if text is None:
         return Cursor(head, INDEX_MAX)
     cursor = decode_cursor(text)
     oldest = max(0, head - RETENTION_BLOCKS, base + 1 if base else 0)
-    if not oldest <= cursor.height <= head:
+    if cursor.height > head:
+        raise RpcFailure("chain.cursor_ahead", asked=text, height=head)
+    if cursor.height < oldest:
         raise RpcFailure("chain.cursor_too_old", asked=text, oldest=f"{oldest}.0")
     return cursor
 

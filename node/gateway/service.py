@@ -55,7 +55,7 @@ SUBMITTED_KEPT_MAX: Final = 20_000
 SUBMITTED_KEPT_BYTES_MAX: Final = 8 * 1024 * 1024
 UNJUDGED_BYTES_MAX: Final = 192 * 1024
 """Transactions that wait for the daemon's verdict, some 800 payments. Beyond, a batch sends one at a time."""
-_TAKEN: Final = (Code.OK, Code.EXISTS)
+TAKEN: Final = (Code.OK, Code.EXISTS)
 
 
 @dataclass(frozen=True, slots=True)
@@ -171,10 +171,10 @@ class Service:
         try:
             return await self.daemon.query(request)
         except DaemonUnreachable as failure:
-            raise _failure_of_silence(failure) from None
+            raise failure_of_silence(failure) from None
 
     async def submit(self, tx_id: TxId, raw: bytes) -> asyncio.Future[Verdict]:
-        """Pass a transaction to the daemon, and return its verdict to come, for `check_verdict`."""
+        """Pass a transaction to the daemon, and return its verdict to come."""
         verdict = asyncio.ensure_future(self.daemon.submit(raw))
         verdict.add_done_callback(partial(self._on_verdict, tx_id, raw))
         self._unjudged_bytes += len(raw)
@@ -184,7 +184,7 @@ class Service:
 
     def _on_verdict(self, tx_id: TxId, raw: bytes, verdict: asyncio.Future[Verdict]) -> None:
         self._unjudged_bytes -= len(raw)
-        if not verdict.cancelled() and verdict.exception() is None and verdict.result().code in _TAKEN:
+        if not verdict.cancelled() and verdict.exception() is None and verdict.result().code in TAKEN:
             self.remember(tx_id, raw)
 
     def doubt(self, height: int) -> None:
@@ -240,14 +240,9 @@ class Service:
         while len(self._faulted) > SUBMITTED_KEPT_MAX:
             self._faulted.popitem(last=False)
 
-    def check_not_faulted(self, tx_id: TxId) -> None:
-        """Check that the daemon has not dropped a transaction for a fault.
-
-        Raises:
-            RpcFailure: tx.fault.
-        """
-        if tx_id in self._faulted:
-            raise failure_of_rejection(Code.FAULT, "", id=to_hex(tx_id))
+    def find_fault(self, tx_id: TxId) -> RpcFailure | None:
+        """Return `tx.fault` if the daemon has dropped a transaction for a fault."""
+        return failure_of_rejection(Code.FAULT, "", id=to_hex(tx_id)) if tx_id in self._faulted else None
 
     def _wake(self, tx_id: TxId) -> None:
         for future in self._receipts.get(tx_id, ()):
@@ -255,23 +250,8 @@ class Service:
                 future.set_result(None)
 
 
-async def check_verdict(tx_id: TxId, coming: asyncio.Future[Verdict], work: Work) -> None:
-    """Wait for what the daemon says of a transaction.
-
-    Raises:
-        RpcFailure: its refusal; node.not_ready, or node.unreachable when it may have arrived.
-    """
-    try:
-        # Shielded: the transaction is remembered also when its sender leaves.
-        verdict = coming.result() if coming.done() else await asyncio.shield(coming)
-    except DaemonUnreachable as failure:
-        raise _failure_of_silence(failure) from None
-    if verdict.code not in _TAKEN:
-        await work.turn()  # a refusal is written in words
-        raise failure_of_rejection(verdict.code, verdict.detail, id=to_hex(tx_id))
-
-
-def _failure_of_silence(failure: DaemonUnreachable) -> RpcFailure:
+def failure_of_silence(failure: DaemonUnreachable) -> RpcFailure:
+    """Return node.not_ready, or node.unreachable when the request may have arrived."""
     slug = "node.unreachable" if failure.sent else "node.not_ready"
     return RpcFailure(
         slug,

@@ -43,7 +43,7 @@ def test_a_payment_and_a_standing_order_that_meet_a_bug_stop_nothing(buggy_net):
         for _ in range(100):
             with pytest.raises(Failure) as refused:
                 send(client, signed)
-            assert slug_of(refused.value) == "tx.fault" and not refused.value.is_applied_unknown
+            assert slug_of(refused.value) == "tx.fault" and refused.value.is_applied_unknown
     wait_until(lambda: not any(node.status().mempool_txs for node in net.state.nodes), "empty mempools")
     assert "tx.fault" in coop("--as", "ada", "-y", "pay", "bo", "777", home=home, check=False).stderr
 

@@ -16,7 +16,7 @@ from typing import Final
 
 from node.client.rpc import RpcClient
 from node.client.transactions import send, sign_transaction
-from node.common.failure import Failure
+from node.common.failure import Failure, slug_of
 from node.devtools.localnet.demo_genesis import CURRENCY_NUMBER, LOAD_OPENING_MINOR, load_key
 from protocol.chain.genesis import Genesis
 from protocol.chain.transaction import SignedTransaction
@@ -49,6 +49,7 @@ class Payment:
         rival: equal for payments under one number, of which at most one may be applied; else the id.
         height, index, ok: of the receipt, when one was seen, and gateway, the number of who showed it.
         why: label of the last refusal.
+        denied: label of an answer that said `not_applied`, whatever the other answers were.
     """
 
     id: str
@@ -63,6 +64,7 @@ class Payment:
     gateway: int = -1
     why: str = ""
     raw: str = ""
+    denied: str = ""
 
 
 class Bank:
@@ -195,9 +197,11 @@ class Bank:
                 receipt = send(clients[gateway], signed, wait_ms)
             except Failure as failure:
                 why = self.last_refusals[gateway] = failure.label
-                # An answer that is no answer proves nothing either.
-                if failure.is_applied_unknown or failure.label == "rpc.unusable":
+                if (failure.if_first or failure).is_applied_unknown:
                     outcome = Outcome.UNKNOWN
+                # A gateway that is down or too busy to read the request has said nothing about it.
+                if not failure.is_applied_unknown and slug_of(failure) not in ("rpc.unreachable", "rpc.rate"):
+                    payment = replace(payment, denied=why)
                 self._stop.wait(PAUSE_SECONDS)
                 continue
             with self._lock:

@@ -105,6 +105,8 @@ def _judge_payments(payments: Sequence[Payment], node: NodeSeen) -> Iterator[str
     for payment in payments:
         stands = places.get(payment.id, [])
         place = (payment.height, payment.index)
+        if payment.denied and stands:
+            yield f"{payment.id} was answered not_applied ({payment.denied}) and stands at {stands}"
         if payment.outcome is Outcome.COMMITTED:
             if not stands:
                 yield f"LOST: {payment.id}, acknowledged at {place}"

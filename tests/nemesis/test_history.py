@@ -69,3 +69,9 @@ def test_a_planted_breach_is_seen(node: NodeSeen, word: str) -> None:
 def test_a_height_that_goes_back_is_seen() -> None:
     found = judge(PAYMENTS, [SOUND], {"n1": [0, 2, 1]}, OPENING)
     assert found == ["n1: its height went back from 2 to 1"]
+
+
+def test_a_payment_that_any_gateway_denied_is_seen() -> None:
+    payments = [replace(PAYMENTS[0], denied="tx.expired"), *PAYMENTS[1:]]
+    found = judge(payments, [SOUND], HEIGHTS, OPENING)
+    assert found == ["n1: a was answered not_applied (tx.expired) and stands at [(1, 0)]"]

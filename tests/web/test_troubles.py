@@ -110,9 +110,9 @@ def test_p16_without_a_quorum_the_page_says_so_and_nothing_is_signed(village, la
 @pytest.mark.parametrize(
     ("who", "how", "later", "said", "left"),
     [
-        ("lin", "await send(); throw 0", "", "Done", 199_000),
-        ("nils", "throw 0", "", "Done", 199_000),
-        ("oya", "await send(); throw 0", "1h", "Done", 199_000),
+        ("lin", "await send(); throw 0", "", "went through", 199_000),
+        ("nils", "throw 0", "", "went through", 199_000),
+        ("oya", "await send(); throw 0", "1h", "went through", 199_000),
         ("pia", "throw 0", "1h", "no money moved", 200_000),
     ],
 )
@@ -127,7 +127,7 @@ def test_a_lost_answer_never_pays_twice(village, laptop, who, how, later, said, 
     device.reload()
     device.see("Awaiting confirmation: Pay 10.00 CNY")
     pay(device, "bo", "10")
-    device.see(said)
+    device.see(said, "What you have just entered has not been sent.")
     assert village.balance(who) == left
 
 
@@ -138,10 +138,9 @@ def test_an_ended_sign_in_is_not_taken_for_a_missing_receipt(village, phone):
     tao.click("Confirm payment")
     tao.go("settings")
     village.advance("1h")
-    # Sent again it is refused, as by a node that no longer remembers it.
-    meddle(tao, "tx_submitAndWait", "options.body = options.body.replace('0x', '0x00'); return send()")
+    meddle(tao, "tx_submitAndWait", "return send()")
     tao.call("act me", "(m) => (m.visit.proof = null, m.askAgain())")
-    tao.see("Done", "Paid 10.00 CNY")
+    tao.see("went through", "Paid 10.00 CNY")
 
 
 def test_a_job_is_proven_behind_a_change_of_validators_and_a_lie_is_not(village, laptop):

@@ -14,7 +14,8 @@ from node.client.arguments import CallParser
 from node.client.json_values import from_hex
 from node.client.outbox import FOLDER, Outbox, TxStatus, Unanswered
 from node.client.rpc import NOT_YOURS
-from node.client.submit import fetch_or_send, unknown_outcome
+from node.client.submit import unknown_outcome
+from node.client.transactions import fetch_or_send
 from node.client.verify.receipts import load_bundle
 from node.common.failure import Exit, Failure, slug_of
 from node.common.i18n.message import _

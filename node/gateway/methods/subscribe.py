@@ -54,6 +54,7 @@ SOCKET_METHODS: Final = (
         "chain.no_topic",
         "chain.too_many_subscriptions",
         "chain.cursor_too_old",
+        "chain.cursor_ahead",
         access=BY_TOPIC,
     ),
     _declare("coop_unsubscribe", UnsubscribeParams, bool, "End a subscription.", access=PUBLIC),

@@ -156,7 +156,7 @@ def build_methods(registry: Registry) -> tuple[Method[Any], ...]:
             EventPage,
             "Events of a topic behind a cursor.",
             get_events,
-            ("chain.no_topic", "chain.cursor_too_old"),
+            ("chain.no_topic", "chain.cursor_too_old", "chain.cursor_ahead"),
             access=BY_TOPIC,
         ),
         *SOCKET_METHODS,

@@ -1,7 +1,7 @@
 """Transactions: submit, wait, look up, prove, list, simulate.
 
 Sending the same transaction again is always safe: its id does not depend on when it is sent, and the second
-time it gets the first result.
+time it gets the first result. `outcomes.py` decides what a refusal says about it.
 """
 
 import asyncio
@@ -14,23 +14,25 @@ from node.client.json_values import from_hex, parse_network_address, to_hex
 from node.common.i18n.message import _
 from node.common.ipc.messages import Verdict
 from node.common.journal.job_proof import HISTORY_KEY, decode_job_proof
-from node.common.rpc_errors import RpcFailure
+from node.common.rpc_errors import RpcFailure, Standing, failure_of, failure_of_rejection
+from node.gateway.daemon_client import DaemonUnreachable
 from node.gateway.dispatch import Later, Method, Scope
 from node.gateway.events import decode_cursor
 from node.gateway.method_access import Access
 from node.gateway.methods.epochs import seal_form
 from node.gateway.methods.param_types import AddressParam, At, CursorParam, Hex, Limit, Params, TxIdParam
+from node.gateway.outcomes import decide, has_expired_unexecuted, refuse_bytes
 from node.gateway.permissions import owners
 from node.gateway.permissions.callers import find_viewer
 from node.gateway.permissions.common import OWN_ADDRESS, PUBLIC
 from node.gateway.redaction import find_own_part
 from node.gateway.schemas import Form, ReceiptForm, SealForm, TxForm, find_job, receipt_form, transaction_form
-from node.gateway.service import Call, check_verdict
+from node.gateway.service import TAKEN, Call, failure_of_silence
 from node.gateway.state_proofs import check_form
 from node.store.verified_reads import Found, VerifiedReader
 from protocol import codec
 from protocol.addresses import format_tx_id, parse_tx_id
-from protocol.chain.receipt import decode_receipt
+from protocol.chain.receipt import Receipt, decode_receipt
 from protocol.chain.transaction import (
     SignedTransaction,
     compute_tx_id,
@@ -38,7 +40,7 @@ from protocol.chain.transaction import (
     decode_transaction,
     peek_id,
 )
-from protocol.errors import Rejected
+from protocol.errors import Code, Rejected
 from protocol.merkle.proof import prove_item
 from protocol.params import JOB_INDEX_FIRST, TX_SIGNED_BYTES_MAX
 from protocol.transition import BlockContext, rules_of, simulate
@@ -53,6 +55,7 @@ _ERRORS = (
     "tx.expired",
     "tx.mempool_full",
     "tx.fault",
+    "tx.history_missing",
     "node.not_ready",
 )
 _UNKNOWN = ("tx.unknown", "chain.damaged")
@@ -175,28 +178,29 @@ class SignBytes(Form):
 
 async def submit(call: Call, params: TxParams) -> Later:
     """Take a transaction; repeats return the same id."""
-    tx_id, verdict = await _pass_on(call, params.tx)
+    raw, tx_id, verdict = await _pass_on(call, params.tx)
 
     async def finish() -> Submitted:
-        await check_verdict(tx_id, verdict, call.work)
-        return Submitted(to_hex(tx_id), call.height, "pending")
+        receipt = await _hear(call, raw, tx_id, verdict)
+        return Submitted(to_hex(tx_id), call.height, "pending" if receipt is None else _status_of(receipt))
 
     return Later(finish)
 
 
 async def submit_and_wait(call: Call, params: WaitParams) -> Later:
     """Take a transaction and wait until it is committed."""
-    tx_id, verdict = await _pass_on(call, params.tx)
+    raw, tx_id, verdict = await _pass_on(call, params.tx)
     until = _time_after(params.timeout_ms)
 
     async def finish() -> ReceiptForm:
-        await check_verdict(tx_id, verdict, call.work)
-        await _wait(call, tx_id, until)
-        found = call.store.receipt(tx_id)
-        if found is None:
-            call.service.check_not_faulted(tx_id)
-            raise RpcFailure("node.timeout", waited=params.timeout_ms, id=format_tx_id(tx_id))
-        return receipt_form(decode_receipt(found[2]), call.facts)
+        receipt = await _hear(call, raw, tx_id, verdict)
+        if receipt is None:
+            await _wait(call, tx_id, until)
+            receipt = _load_receipt(call, tx_id)
+        if receipt is None:
+            late = RpcFailure("node.timeout", waited=params.timeout_ms, id=format_tx_id(tx_id))
+            receipt = decide(call, raw, call.service.find_fault(tx_id) or late, is_relayed=True)
+        return receipt_form(receipt, call.facts)
 
     return Later(finish)
 
@@ -215,11 +219,40 @@ async def get(call: Call, params: IdParams) -> TxState | Later:
     return Later(finish)
 
 
-async def _pass_on(call: Call, text: str) -> tuple[TxId, asyncio.Future[Verdict]]:
-    raw = from_hex(text, "tx")
-    tx_id = peek_id(raw, call.facts.genesis_hash)
+async def _pass_on(call: Call, text: str) -> tuple[bytes, TxId, asyncio.Future[Verdict]]:
+    try:
+        raw = from_hex(text, "tx")
+        tx_id = peek_id(raw, call.facts.genesis_hash)
+    except Rejected as rejected:
+        raise refuse_bytes(rejected) from None
     call.work.visit.submitted, call.work.visit.is_spared = tx_id, True
-    return tx_id, await call.service.submit(tx_id, raw)
+    return raw, tx_id, await call.service.submit(tx_id, raw)
+
+
+async def _hear(call: Call, raw: bytes, tx_id: TxId, coming: asyncio.Future[Verdict]) -> Receipt | None:
+    """Wait for the daemon's verdict. Returns the receipt if there is one already, and None if it waits."""
+    try:
+        # Shielded: the transaction is remembered also when its sender leaves.
+        verdict = coming.result() if coming.done() else await asyncio.shield(coming)
+    except DaemonUnreachable as silence:
+        refusal, is_relayed = failure_of_silence(silence), silence.sent
+    except Rejected as rejected:
+        refusal, is_relayed = failure_of(rejected), True
+    else:
+        if verdict.code in TAKEN:
+            return _load_receipt(call, tx_id) if verdict.code == Code.EXISTS else None
+        refusal, is_relayed = failure_of_rejection(verdict.code, verdict.detail), False
+    await call.work.turn()
+    return decide(call, raw, refusal, is_relayed=is_relayed)
+
+
+def _load_receipt(call: Call, tx_id: TxId) -> Receipt | None:
+    found = call.store.receipt(tx_id)
+    return None if found is None else decode_receipt(found[2])
+
+
+def _status_of(receipt: Receipt) -> str:
+    return "committed" if receipt.is_ok else "failed"
 
 
 def _time_after(wait_ms: int) -> float:
@@ -237,10 +270,10 @@ def _find_waiting(call: Call, tx_id: TxId) -> TxState:
     if raw is None:
         raise RpcFailure("tx.unknown", id=format_tx_id(tx_id))
     signed = decode_signed(raw, call.facts.genesis_hash)
-    head = call.store.head()
-    status = "pending" if signed.tx.valid_until * 1_000 >= head.time_ms else "expired"
-    if status == "pending":
-        call.service.check_not_faulted(tx_id)
+    status = "expired" if has_expired_unexecuted(call, signed) else "pending"
+    if status == "pending" and (fault := call.service.find_fault(tx_id)):
+        fault.standing = Standing(is_final=False, is_relayed=True)
+        raise fault
     return TxState(to_hex(tx_id), status, None, None, transaction_form(signed, call.facts), None)
 
 
@@ -379,7 +412,7 @@ def _find_any(call: Call, tx_id: TxId) -> TxState | None:
     signed = None if own or raw is None else decode_signed(raw, call.facts.genesis_hash)
     return TxState(
         to_hex(tx_id),
-        "committed" if receipt.is_ok else "failed",
+        _status_of(receipt),
         found.header.height,
         found.index,
         transaction_form(signed, call.facts) if signed else None,

@@ -4,7 +4,7 @@ import { formatAddress } from './address.js';
 import { decodeBody, encodeBody, readText, sentence, signedContent } from './calls.js';
 import { encode, hex, unhex } from './codec.js';
 import { Code, ControlsError, Limit } from './constants.js';
-import { button, closeSheet, openSheet, signButton } from './controls.js';
+import { button, closeSheet, openSheet, refusal, signButton } from './controls.js';
 import { h, reload } from './dom.js';
 import { date, spellAmount, t } from './i18n.js';
 import { schemeOf, sign } from './keys.js';
@@ -13,7 +13,7 @@ import { currency, price } from './money.js';
 import { facts, hint, icon } from './parts.js';
 import { quorumBanner } from './quorum.js';
 import { Refused, ask, call } from './rpc.js';
-import { meet, signIn } from './session.js';
+import { meet } from './session.js';
 import { sha256 } from './sha256.js';
 import { weave } from './weave.js';
 
@@ -72,7 +72,7 @@ async function mustSucceed(receipt) {
 export async function act(calls, slip = {}) {
   if (visit.customer) return visit.customer.act(calls, slip);
   await meet();
-  if (me.unsettled) return askAgain();
+  if (me.unsettled) return askFirst();
   const { receipt, fee, ...gas } = await trial(calls);
   if ([...HELD_BACK, Code.ROLE].includes(receipt.code)) {
     const part = await import('./oversight/filing.js');
@@ -90,9 +90,9 @@ export async function act(calls, slip = {}) {
  * @param {Slip & {fee?: any, signatures?: any[], reveals?: any[]}} slip
  */
 export function offer(body, { names, say = sentence, more, label, done, fee, signatures = [], reveals = [], ...end }) {
-  if (me.unsettled) return askAgain();
+  if (me.unsettled) return askFirst();
   if (visit.isHalted) throw new Refused('halted');
-  const { actors, calls, until, memo } = decodeBody(body);
+  const { actors, calls, memo } = decodeBody(body);
   const describe = (isDone) => calls.map((one, at) => say(one, { names, isDone, calls }, at));
   const said = describe(false);
   const [{ values }] = calls;
@@ -104,11 +104,11 @@ export function offer(body, { names, say = sentence, more, label, done, fee, sig
     const tx = hex(encode([body, [...signatures, mine].sort((a, b) => a[0] - b[0]), reveals]));
     const id = formatAddress(sha256(content), 'tx');
     const isWithdrawal = calls[0].name?.startsWith('assets.cash_out');
-    const sent = { tx, id, until, said, saidDone: describe(true), inWords, isWithdrawal };
+    const sent = { tx, id, said, saidDone: describe(true), inWords, isWithdrawal };
     keep({ unsettled: sent });
     openSheet(t('sending'), () => effects(said));
     const receipt = await call('tx_submitAndWait', { tx }).catch((refused) => {
-      if (!refused.isFinal) return null;
+      if (!refused.isDropped) return null;
       keep({ unsettled: null });
       throw refused;
     });
@@ -130,18 +130,40 @@ export function offer(body, { names, say = sentence, more, label, done, fee, sig
 
 const effects = (said) => said.map((line) => line && h('p.effect', line));
 
-/** @param {any} sent @param {any} receipt @param {Slip} [slip] */
-async function settle({ id, said, saidDone = said, inWords, isWithdrawal }, receipt, { printed, finish } = {}) {
-  if (!receipt)
-    return openSheet(t('unknown'), () => [effects(said), h('p', t('unknownNote')), button(t('askAgain'), askAgain)]);
-  keep({ unsettled: null });
-  reload();
+function showUnknown({ said }, again, note) {
+  openSheet(t('unknown'), () => [note, effects(said), h('p', t('unknownNote')), button(t('askAgain'), again)]);
+}
+
+/** @param {any} sent @param {any} receipt @param {Slip} slip */
+async function settle(sent, receipt, slip) {
+  if (!receipt) return showUnknown(sent, async () => settle(sent, await resend(sent), slip));
+  release(sent);
   await mustSucceed(receipt);
-  if (finish) return finish(receipt);
+  return slip.finish ? slip.finish(receipt) : showDone(sent, receipt, slip);
+}
+
+/** Another tab may have settled this transaction already, and kept a new one. */
+function release({ id }) {
+  keep({});
+  if (me.unsettled?.id === id) keep({ unsettled: null });
+  reload();
+}
+
+/** Send a kept transaction again, which cannot pay twice. Returns its receipt, or null while that is unknown. */
+const resend = (sent) =>
+  call('tx_submitAndWait', { tx: sent.tx }).catch((refused) => {
+    if (refused.isFinal) release(sent);
+    if (refused.isFinal || refused.slug === 'tx.history_missing') throw refused;
+    return null;
+  });
+
+/** @param {any} sent @param {any} receipt @param {Slip & {title?: string, note?: any}} slip */
+function showDone({ id, said, saidDone = said, inWords, isWithdrawal }, receipt, { printed, title, note }) {
   const { time } = me.coop;
   const has = (name) => receipt.events.some(({ event }) => event === name);
   const isPending = has('cashWaits') && !has('cashedIn') && !has('cashedOut');
-  openSheet(isPending ? t('pending') : t('done'), () => [
+  openSheet(title ?? (isPending ? t('pending') : t('done')), () => [
+    note,
     isPending ? h('p.notice', isWithdrawal ? t('cashWaits') : t('secondCashier')) : weave(1),
     effects(saidDone),
     printed?.(receipt),
@@ -163,21 +185,31 @@ async function settle({ id, said, saidDone = said, inWords, isWithdrawal }, rece
   ]);
 }
 
-/** Find out what became of the kept transaction. Sending the same bytes again cannot pay twice. */
-export async function askAgain() {
-  const sent = me.unsettled;
-  if (!sent) return closeSheet(); // another tab has found out
-  const { tx, id, until } = sent;
-  if (!visit.proof) await meet().then(signIn); // a stranger is shown no receipt, which would look like none
-  const { proof } = visit;
-  const { head, again } = await ask({ head: ['chain_getHeader'], 'again?': ['tx_submitAndWait', { tx }] });
+/**
+ * Find out what became of the kept transaction. The person may be doing something else by now, so the answer says
+ * that it is about an earlier one.
+ * @param {boolean} [isInTheWay] a new transaction was entered, and is not sent
+ */
+export async function askAgain(isInTheWay = false) {
+  const kept = me.unsettled;
+  if (!kept) return closeSheet(); // another tab has found out
+  const sent = { ...kept, ...(await visit.recall?.(kept)) };
+  const note = isInTheWay && h('p.notice', t('notSent'));
   try {
-    await settle(sent, again ?? (await ask({ found: ['tx_getReceipt', { id }] }, proof)).found.receipt);
+    const receipt = await resend(sent);
+    if (!receipt) return showUnknown(sent, () => askAgain(isInTheWay), note);
+    release(sent);
+    await mustSucceed(receipt);
+    showDone(sent, receipt, { title: t('earlierDone'), note });
+    await sent.print?.(receipt);
   } catch (refused) {
-    if (!['tx.unknown', 'rpc.not_yours'].includes(refused.slug)) throw refused;
-    // Only a block that is later than its expiry shows that it will never run.
-    if (head.time < (until + 1) * 1000) return settle(sent, null);
-    keep({ unsettled: null });
-    throw new Refused('tx.expired');
+    if (!(refused instanceof Refused)) throw refused;
+    const isLost = refused.slug === 'tx.history_missing';
+    const end = () => (release(sent), closeSheet());
+    const last = button(isLost ? t('statementChecked') : t('ok'), end);
+    openSheet(isLost ? t('unknown') : t('earlierFailed'), () => [note, effects(sent.said), refusal(refused), last]);
   }
 }
+
+/** Nothing new is signed until the kept transaction is settled. */
+export const askFirst = () => askAgain(true);

@@ -7,10 +7,24 @@ import pytest
 from node.client.outbox import Outbox
 from node.client.transactions import EXPIRY_SECONDS
 from node.common.ipc.messages import Verdict
+from node.gateway import dispatch
+from node.gateway.methods import tx
 from protocol.errors import Code
 from tests.node.cli.member.member_shell import Village
 
 PAY = "--as ada -y pay cy 4"
+
+
+@pytest.fixture(params=["this release", "an earlier release"])
+def release(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch) -> None:
+    """Earlier gateways pass the daemon's refusal on as it is, with the outcome of its error."""
+
+    def pass_on(call, raw, refusal, is_relayed):
+        raise refusal
+
+    if request.param == "an earlier release":
+        monkeypatch.setattr(tx, "decide", pass_on)
+        monkeypatch.setattr(dispatch, "SUBMISSIONS", ())
 
 
 def time_out(typed: Village, line: str = PAY) -> str:
@@ -87,6 +101,34 @@ def test_what_was_refused_or_has_failed_waits_for_nothing(typed: Village) -> Non
     assert typed("--as ada -y pay cy 9999999").code == 1
     typed.daemon.verdict = Verdict(Code.EXPIRED)
     assert typed(PAY).code == 1 and typed.json("tx list") == []
+
+
+def test_a_payment_that_faults_after_it_was_passed_on_is_kept(typed: Village, release: str) -> None:
+    def fault(tx_id, raw):
+        typed.gateway.service.on_faulted((tx_id,))
+
+    before = typed.balance("cy")
+    typed.gateway.service.remember, typed.daemon.commits = fault, False
+    code, text = typed(PAY)
+    assert code == 4 and "tx.fault" in text
+    typed.commit_what_waits()
+    assert "was processed once" in typed.ok("tx resend") and typed.balance("cy") == before + 400
+
+
+@pytest.mark.parametrize("is_paid", [True, False])
+def test_no_refusal_of_a_copy_ends_a_transaction_before_the_blocks_do(
+    typed: Village, release: str, is_paid: bool
+) -> None:
+    time_out(typed)
+    for code in (Code.EXPIRED, Code.FULL, Code.POLICY_UNMET):
+        typed.daemon.verdict = Verdict(code)
+        assert typed("tx resend").code == 4
+    if is_paid:
+        typed.commit_what_waits()
+    typed.advance(3_600)
+    typed.daemon.verdict = Verdict(Code.EXPIRED)
+    assert ("was processed once" if is_paid else "never will be") in typed("tx resend").text
+    assert typed.json("tx list") == []
 
 
 def test_what_cannot_be_saved_is_not_sent_and_an_interrupt_loses_nothing(typed: Village) -> None:

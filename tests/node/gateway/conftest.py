@@ -76,6 +76,8 @@ class FakeDaemon:
             signed = decode_signed(raw, self.chain.genesis_hash)
             if self.chain.store.place_of(signed.id) is not None:
                 return Verdict(Code.EXISTS)
+            if signed.tx.valid_until < self.chain.executor.head.time_ms // 1_000:
+                return Verdict(Code.EXPIRED)
             self.commit(signed)
         return self.verdict
 

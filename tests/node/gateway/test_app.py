@@ -210,7 +210,7 @@ def test_events_are_paged_without_a_gap(gateway: Any) -> None:
     page = gateway.call("coop_getEvents", topic="blocks", cursor="1.0", filter={"ids": True})
     assert [len(item["event"]["ids"]) for item in page["items"]] == [2, 1]
     assert gateway.call("coop_getEvents", topic="weather")["code"] == 1005
-    assert gateway.call("coop_getEvents", topic="blocks", cursor="4.0")["code"] == 1004
+    assert gateway.call("coop_getEvents", topic="blocks", cursor="4.0")["code"] == 1015
     assert gateway.call("coop_getEvents", topic="blocks", cursor="x")["code"] == -32602
 
 
@@ -243,7 +243,10 @@ def test_without_its_daemon_the_gateway_reads_and_says_so(gateway: Any) -> None:
     assert gateway.call("chain_getHeader", block=3)["height"] == 3
     assert gateway.call("node_getStatus")["code"] == -32001
     error = gateway.call("tx_submit", tx="0x" + gateway.chain.pay("ada", "bo", 1).raw.hex())
-    assert error["code"] == -32001 and error["data"]["outcome"] == "not_applied"
+    assert error["code"] == -32001 and (error["data"]["outcome"], error["data"]["relayed"]) == (
+        "unknown",
+        False,
+    )
     ready = gateway.request("GET", "/readyz")
     assert ready.status_code == 503 and ready.json()["reasons"]
     assert gateway.request("GET", "/livez").status_code == 200

@@ -11,9 +11,9 @@ from tests.planted_faults import Planted, replacing
 from tests.protocol.contracts.lending_world import Method, product
 
 
-def assert_fault(error):
+def assert_fault(error, outcome="unknown", retry="same"):
     data = error["data"]
-    assert (data["slug"], data["outcome"], data["retry"]) == ("tx.fault", "not_applied", "never")
+    assert (data["slug"], data["outcome"], data["retry"]) == ("tx.fault", outcome, retry)
 
 
 def test_a_sender_who_waits_hears_of_the_fault(gateway, monkeypatch):
@@ -39,7 +39,7 @@ def test_a_simulation_that_faults_is_refused_and_reported(gateway, monkeypatch):
     signed = gateway.chain.pay("ada", "bo", 1)
     with monkeypatch.context() as patch:
         patch.setattr(transition, "transfer_plainly", buggy)
-        assert_fault(gateway.call("tx_simulate", tx="0x" + signed.raw.hex()))
+        assert_fault(gateway.call("tx_simulate", tx="0x" + signed.raw.hex()), "not_applied", "never")
     assert len(list(gateway.chain.home.glob(f"faults/*-{signed.id.hex()}.txt"))) == 1
     assert gateway.call("tx_simulate", tx="0x" + signed.raw.hex())["ok"]
 

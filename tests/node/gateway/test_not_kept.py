@@ -6,11 +6,14 @@ from pathlib import Path
 
 import pytest
 
+from node.common.ipc.messages import Verdict
 from node.gateway.methods import contracts as contracts_module
 from node.store.executor import Executor
 from node.store.snapshot_files import SnapshotFolder
 from node.store.snapshots import create_snapshot, open_snapshot, restore_store
 from node.store.store import Store
+from protocol.errors import Code
+from protocol.params import EXPIRY_SECONDS_MAX
 from tests.node.gateway.conftest import Caller, open_gateway
 from tests.node.small_chain import SmallChain
 
@@ -20,14 +23,16 @@ def young(tmp_path: Path) -> Iterator[Caller]:
     """A chain of five blocks, of which the last one is kept."""
     chain = SmallChain(tmp_path / "old", int(time.time() * 1_000) - 60_000)
     for number in range(4):
-        chain.commit(chain.pay("ada", "bo", 1, f"{number}"))
+        chain.commit(paid := chain.pay("ada", "bo", 1, f"{number}"))
     folder = SnapshotFolder(tmp_path / "snapshots")
     create_snapshot(chain.store, folder)
     restore_store(open_snapshot(folder, 4, chain.genesis), folder, tmp_path / "new")
     chain.store = Store.open(tmp_path / "new")
     chain.executor = Executor(chain.store)
     chain.commit(chain.pay("bo", "ada", 1))
-    yield from open_gateway(chain)
+    for gateway in open_gateway(chain):
+        gateway.paid_below = paid.raw
+        yield gateway
 
 
 @pytest.mark.parametrize(
@@ -57,6 +62,28 @@ def test_a_cursor_from_below_would_miss_events(young: Caller) -> None:
         young.call("coop_getEvents", topic="blocks", cursor="3.0")["data"]["slug"] == "chain.cursor_too_old"
     )
     assert "data" not in young.call("coop_getEvents", topic="blocks", cursor="5.0")
+
+
+def test_a_cursor_from_a_node_that_is_ahead_is_to_be_tried_again(young: Caller) -> None:
+    refusal = young.call("coop_getEvents", topic="blocks", cursor="6.0")["data"]
+    assert (refusal["slug"], refusal["retry"]) == ("chain.cursor_ahead", "later")
+    for _ in range(2):
+        young.daemon.commit()
+    page = young.call("coop_getEvents", topic="blocks", cursor="6.0")
+    assert [item["height"] for item in page["items"]] == [7]
+
+
+def test_a_payment_below_the_snapshot_is_not_denied(young: Caller) -> None:
+    chain, paid = young.chain, young.paid_below
+    chain.commit_later(2 * EXPIRY_SECONDS_MAX)
+    unsent = chain.pay_until("ada", "bo", chain.executor.head.time_ms // 1_000)
+    chain.commit_later(2 * EXPIRY_SECONDS_MAX)
+    young.daemon.verdict = Verdict(Code.EXPIRED)
+    answers = [young.call("tx_submitAndWait", tx="0x" + raw.hex())["data"] for raw in (paid, unsent.raw)]
+    assert [(one["slug"], one["outcome"]) for one in answers] == [
+        ("tx.history_missing", "unknown"),
+        ("tx.expired", "not_applied"),
+    ]
 
 
 def test_a_gateway_without_a_plugin_says_so(young: Caller, monkeypatch: pytest.MonkeyPatch) -> None:

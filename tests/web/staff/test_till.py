@@ -162,6 +162,18 @@ def test_a_large_deposit_waits_for_its_count_and_a_deposit_to_the_wrong_member_i
         teller.see(f"Closing balance {totals}")
 
 
+def lose_an_answer_which_the_next_sign_in_settles(teller):
+    teller.fill(CASH, "300")
+    teller.run(LOSE_THE_ANSWER)
+    teller.click("Review deposit", "Post deposit")
+    teller.see("Awaiting confirmation")
+    assert "Tumaini" not in teller.stored()
+    teller.reload()
+    teller.see("Your earlier transaction went through", "300.00", "Tumaini Wambiro")
+    assert "Deposited 300.00" in teller.printed()
+    teller.click("OK")
+
+
 def test_cash_goes_to_and_from_the_bank_is_posted_once_and_the_till_closes_short(office):
     """Step 15, and the double click and the reload of section 6."""
     coop, teller = office.coop, office.laptop("teller", "till")
@@ -177,13 +189,7 @@ def test_cash_goes_to_and_from_the_bank_is_posted_once_and_the_till_closes_short
     teller.see("Review and confirm")
     teller.run("{ const one = document.querySelector('dialog .main'); one.click(); one.click(); }")
     assert "Deposited 700.00" in teller.printed()
-    teller.fill(CASH, "300")
-    teller.run(LOSE_THE_ANSWER)
-    teller.click("Review deposit", "Post deposit")
-    teller.see("Awaiting confirmation")
-    assert "Tumaini" not in teller.stored()
-    teller.reload()
-    teller.click("Check status", "OK")
+    lose_an_answer_which_the_next_sign_in_settles(teller)
     assert (read_till(office), coop.free(who("tumaini"))) == (51_000_00, 22)
 
     teller.go("till")

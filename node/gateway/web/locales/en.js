@@ -173,6 +173,10 @@ export const TEXTS = {
   unknown: 'Awaiting confirmation',
   unknownNote: 'The transaction may have gone through, so do not repeat it. It is safe to check its status.',
   askAgain: 'Check status',
+  earlierDone: 'Your earlier transaction went through',
+  earlierFailed: 'Your earlier transaction was not made',
+  notSent: 'What you have just entered has not been sent. This is about your earlier transaction:',
+  statementChecked: 'I have checked the statement',
 
   // Savings and shares
   savings: 'Savings',

@@ -167,6 +167,10 @@ export const TEXTS = {
   unknown: '结果待确认',
   unknownNote: '这笔业务可能已经入账，请不要再办一次。再次查询不会重复付款。',
   askAgain: '查询结果',
+  earlierDone: '您先前的那笔业务已办妥',
+  earlierFailed: '您先前的那笔业务没有办成',
+  notSent: '您刚才输入的内容还没有发送。以下是先前那笔业务的情况：',
+  statementChecked: '我已核对对账单',
 
   // Savings and shares
   savings: '存款',

@@ -29,8 +29,8 @@ function noteActivity() {
 // A transaction is kept until its outcome is known, but not the sentences that name people.
 function withoutNames(kept) {
   if (!kept.unsettled) return kept;
-  const { tx, id, until } = kept.unsettled;
-  return { ...kept, unsettled: { tx, id, until, said: [t('staff.lastTransaction')] } };
+  const { tx, id, isWithdrawal } = kept.unsettled;
+  return { ...kept, unsettled: { tx, id, isWithdrawal, said: [t('staff.lastTransaction')] } };
 }
 
 export function startGuarding() {

@@ -1,5 +1,6 @@
 // The back office: which screen is shown, and when it is loaded again. screens.js says what a screen is.
-import { button, clearDraft, closeSheet, currentTask, refusal, refusals } from '../controls.js';
+import { askAgain } from '../act.js';
+import { attempt, button, clearDraft, closeSheet, currentTask, refusal, refusals } from '../controls.js';
 import { h } from '../dom.js';
 import { drawPage } from '../frame.js';
 import { applyPreferences, t } from '../i18n.js';
@@ -18,6 +19,7 @@ import { loadAccess } from './reports/access.js';
 import { SCREENS, mayOpen } from './screens.js';
 import { loadDateWarning } from './moved_dates.js';
 import { addStaffTexts } from './texts.js';
+import { recall } from './till/recall.js';
 import { warnOfVoidedCounts } from './till/requests.js';
 import { user } from './user.js';
 import * as MODULES from './*/screen.js';
@@ -34,6 +36,7 @@ let shown = {};
 let extras = {}; // badges and cards, by the name of their screen
 let isLoading = false;
 let isOutdated = false;
+let hasSignedIn = false;
 let timer;
 
 const isUnconfirmed = () => user.unconfirmed.includes(user.address);
@@ -162,6 +165,10 @@ async function renew() {
     shown.wasDrawn = true;
     MODULES[shown.name]?.shown?.(shown.data);
   }
+  if (isSignedIn() && !hasSignedIn) {
+    hasSignedIn = true;
+    if (me.unsettled) attempt(askAgain);
+  }
   root.dataset.ready = shown.route;
   endLoading(isLoading || isOutdated); // `shown` of a screen may have begun another load
 }
@@ -170,6 +177,7 @@ function start() {
   visit.isStaff = true;
   visit.warn = warnOfVoidedCounts;
   visit.loadWarning = loadDateWarning;
+  visit.recall = recall;
   addStaffTexts();
   applyPreferences();
   refusals.explain = explainRefusal;

@@ -10,6 +10,7 @@ from node.client import BadRows, Client, Failure
 from node.client.lists import checks, prepared_list, sent_parts
 from node.client.rpc import RpcClient
 from node.common.failure import Exit
+from protocol.chain.transaction import peek_id
 from protocol.contracts.ledger.accounts import REF_BYTES_MAX
 from protocol.params import ARGUMENT_LIST_ITEMS_MAX
 from tests.node.cli.member.founded_shell import Town, key_of
@@ -114,9 +115,9 @@ def test_a_part_that_no_block_took_is_resent_or_signed_anew(town: Town, payroll,
     assert town.run("m4", PAY).code == Exit.UNKNOWN and not payroll()
     first, town.daemon.commits = town.daemon.submitted[-1], True
     town.coop.wait(300 if has_expired else 1)
-    sent = len(town.daemon.submitted)
     town.ok("m4", PAY)
-    assert payroll() == ONCE and (first in town.daemon.submitted[sent:]) != has_expired
+    is_in_a_block = town.chain.store.place_of(peek_id(first, town.chain.genesis_hash)) is not None
+    assert payroll() == ONCE and is_in_a_block != has_expired
 
 
 def test_after_a_lost_answer_the_file_may_be_sorted_corrected_and_saved_as_a_workbook(

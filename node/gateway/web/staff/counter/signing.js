@@ -1,5 +1,5 @@
 // Signing at the counter: first the member's letter, then the witnesses that a simulation asks for, last the teller.
-import { askAgain, explainFailure, offer } from '../../act.js';
+import { askFirst, explainFailure, offer } from '../../act.js';
 import { decodeBody, encodeBody, sentence, signedContent } from '../../calls.js';
 import { decode, encode, hex } from '../../codec.js';
 import { button } from '../../controls.js';
@@ -78,7 +78,7 @@ export async function tryWithLetter(letter, calls) {
  */
 export async function actWithLetter(letter, calls, slip, options = {}) {
   await meet();
-  if (me.unsettled) return askAgain();
+  if (me.unsettled) return askFirst();
   const partial = build(letter, calls, options);
   const simulation = await simulate(partial);
   if (lacksWitness(simulation.receipt) && !options.witnesses)

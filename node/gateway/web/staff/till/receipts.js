@@ -116,14 +116,14 @@ function receiptBody(receipt) {
 }
 
 /** @param {Place} place */
-async function fetchReceipt(place) {
+export async function fetchReceipt(place) {
   const method = 'receipt' in place ? 'staff_getDepositReceipt' : 'staff_getReceiptAt';
   const receipt = await call(method, { ...place, asset: me.asset });
   await loadPeople([receipt.member, receipt.teller, ...receipt.lines.map((one) => one.member)]);
   return receipt;
 }
 
-function printReceipt(receipt, isCopy) {
+export function printReceipt(receipt, isCopy) {
   const state = (receipt.deposit ?? receipt.lines[0].debit)?.state ?? 'credited';
   const stamps = [isCopy && t('till.copy'), state !== 'credited' && t(`till.state.${state}`)].filter(Boolean);
   const title = t(`till.title.${kindOf(receipt)}`);

@@ -13,6 +13,7 @@ from typing import Final
 
 from node.common.i18n.message import _
 from node.common.ipc.answers import AnswerReader
+from node.common.ipc.directory_messages import COPY_SECONDS_MAX, AskDirectory
 from node.common.ipc.messages import (
     SUBMIT_TXS_MAX,
     Answer,
@@ -97,8 +98,9 @@ class DaemonClient:
         """
         request_id = next(self._ids)
         place = nullcontext() if isinstance(request, Submit) else self._questions
+        copying = COPY_SECONDS_MAX if isinstance(request, AskDirectory) and request.copy else 0
         try:
-            async with asyncio.timeout(ANSWER_TIMEOUT_SECONDS), place:
+            async with asyncio.timeout(ANSWER_TIMEOUT_SECONDS + copying), place:
                 if self._writer is None:
                     raise DaemonUnreachable(_("no connection"), sent=False)
                 waiting = self._waiting[request_id] = asyncio.get_running_loop().create_future()

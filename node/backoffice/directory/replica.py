@@ -27,12 +27,13 @@ class Replica:
         missing: the kind of each entry whose item the vault lacks, by account and commitment.
         missing_count: of those that officers have signed. Any member can name an item that never existed.
         recovered: grows whenever an item is no longer missing.
+        revision: of the directory, up to which the rule has been applied.
     """
 
     def __init__(self, vault: DirectoryVault) -> None:
         self.vault = vault
         self.missing: dict[Address, dict[Hash32, int]] = {}
-        self.missing_count = self.recovered = self._revision = 0
+        self.missing_count = self.recovered = self.revision = 0
         self._erased: dict[Address, int] = {}
         self._is_first_pass, self._has_news = True, False
 
@@ -42,12 +43,12 @@ class Replica:
         Args:
             time_ms: of the block after which the view is.
         """
-        changed = list(islice(walk_changed(view, self._revision), FILES_AT_ONCE))
+        changed = list(islice(walk_changed(view, self.revision), FILES_AT_ONCE))
         if changed and self.vault.load_time_ms() != time_ms:
             self.vault.save_time_ms(time_ms)
         for revision, account in changed:
             self.reconcile(view, account)
-            self._revision = revision
+            self.revision = revision
         if len(changed) == FILES_AT_ONCE:
             return False
         self._wipe_erased_uploads()

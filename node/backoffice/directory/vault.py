@@ -3,6 +3,7 @@
     directory/files/<account>/  the items that the chain names in that account's file
     directory/uploads/          items that no transaction has named yet
     directory/time              the time of the newest block that the folder has followed
+    directory/dismissed         the time of the block at which the node found its role ended
 
 Each folder is a `Vault`. The gateway adds uploads and reads; only the daemon moves and wipes.
 """
@@ -154,6 +155,17 @@ class DirectoryVault:
         """Record the time of a block before following it."""
         self._make_folders()
         write_whole(self.folder / "time", b"%d" % time_ms)
+
+    def note_dismissal(self, time_ms: int) -> int:
+        """Record the time of a block after the role has ended, unless one is recorded; returns the first."""
+        with suppress(FileNotFoundError, ValueError):
+            return int((self.folder / "dismissed").read_bytes())
+        write_whole(self.folder / "dismissed", b"%d" % time_ms)
+        return time_ms
+
+    def forget_dismissal(self) -> None:
+        """Record that the node holds the role."""
+        (self.folder / "dismissed").unlink(missing_ok=True)
 
 
 def _open(place: Vault, commitment: bytes) -> Item | None:

@@ -20,7 +20,7 @@ from node.client import directory
 from node.client.instructions import list_calls, name_call
 from node.client.json_values import from_hex, to_hex
 from node.client.sender import Sender
-from node.common.failure import Failure
+from node.common.failure import Exit, Failure
 from node.common.i18n.columns import pad
 from node.common.i18n.message import Message, _
 from node.common.i18n.shared_messages import NOTHING_PROPOSED, NOTHING_SIGNED
@@ -52,6 +52,11 @@ _STATES: Final = {
     "missing": _("This node lacks a part of the record, and is fetching it."),
     "erased": _("The record has been erased."),
 }
+_REVOKE: Final = "members.revoke_role"
+_LAST_NODE: Final = _(
+    "This dismisses the last directory node. Staff will see no names until another node begins, and all "
+    "records are wiped if none begins within 30 days."
+)
 _CHANGING: Final = ("directory.set_record", "directory.set_identity", "directory.set_contacts")
 _LABEL_COLUMNS: Final = 14
 
@@ -152,15 +157,17 @@ def show(who: str = "", /) -> None:
 
 
 def describe_record_changes(actor: Actor, program: bytes) -> list[str]:
-    """Say which fields of which records the calls of a request would change."""
-    lines = []
+    """Say which fields of which records the calls of a request would change, or that they leave no node."""
+    lines, dismissed = [], set()
     for call in filter(None, map(name_call, list_calls(program))):
         match call.arguments:
             case {"account": bytes(account), "commitment": bytes(commitment)} if call.name in _CHANGING:
                 record = directory.call_if_there(actor.signer, "directory_getRecord", account=account) or {}
                 pending = {one["commitment"]: one["changes"] for one in record.get("pending", ())}
                 lines += _format_pending(pending.get(to_hex(commitment)))
-    return lines
+            case {"holder": bytes(holder), "role": role} if (call.name, role) == (_REVOKE, DIRECTORY):
+                dismissed.add(session.home.format_address(Address(holder)))
+    return [*lines, tr(_LAST_NODE)] if _leaves_no_node(actor, dismissed) else lines
 
 
 def _format_pending(changes: list[dict[str, str]] | None) -> list[str]:
@@ -329,18 +336,28 @@ def appoint(*operators: str, dry_run: bool = False) -> None:
 
 
 @directory_app.command
-def dismiss(operator: str, /, *, dry_run: bool = False) -> None:
-    """Take the member directory away from a node, which then wipes its copy.
+def dismiss(operator: str, /, *, last: bool = False, dry_run: bool = False) -> None:
+    """Take the member directory away from a node, which hands its copy to the others and then wipes it.
 
     Args:
         operator: The name of the node's operator, or the address of its node key.
+        last: Dismiss it even if no other node holds the directory yet.
         dry_run: Show what would happen, without signing or sending anything.
     """
     actor = open_actor()
-    node, nodes = _find_node(actor, operator), actor.client.call("directory_getStatus")["nodes"]
-    if [one["account"] for one in nodes] == [node]:
-        session.terminal.warn(tr("This is the only directory node, so all records will be wiped."))
-    act_and_show([("members.revoke_role", [node, DIRECTORY])], dry_run=dry_run)
+    node = _find_node(actor, operator)
+    if _leaves_no_node(actor, {node}):
+        if not last:
+            do = _("appoint another node and wait until it has begun, or add --last")
+            raise Failure(NOTHING_SIGNED, _LAST_NODE, do, "cli.usage", Exit.USAGE)
+        session.terminal.warn(tr(_LAST_NODE))
+    act_and_show([(_REVOKE, [node, DIRECTORY])], dry_run=dry_run)
+
+
+def _leaves_no_node(actor: Actor, dismissed: set[str]) -> bool:
+    status = directory.call_if_there(actor.signer, "directory_getStatus") if dismissed else None
+    nodes = {one["account"] for one in status["nodes"]} if status else set()
+    return bool(nodes) and nodes <= dismissed
 
 
 @directory_app.command

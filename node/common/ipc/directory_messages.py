@@ -9,6 +9,8 @@ from protocol.params import INT64_MAX
 DIRECTORY_ITEMS_MAX: Final = 256
 """Uploads to copy, and accounts to verify, in one request."""
 DIRECTORY_NODES_MAX: Final = 128
+COPY_SECONDS_MAX: Final = 25
+"""The daemon waits at most so long for the copies of uploads."""
 
 
 @dataclass(frozen=True, slots=True)

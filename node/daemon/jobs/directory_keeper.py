@@ -25,7 +25,7 @@ from node.common.ipc.directory_messages import (
     DirectoryState,
 )
 from node.common.log import get_logger
-from node.daemon.jobs.directory_peers import DirectoryPeers
+from node.daemon.jobs.directory_peers import DirectoryPeers, Relation
 from node.daemon.net.transport import PeerId, Transport
 from node.daemon.wakeup import Wakeup
 from node.store.store import Store
@@ -33,11 +33,15 @@ from protocol.contracts import auth
 from protocol.contracts.directory.records import DIRECTORY
 from protocol.contracts.policies import address_of_key
 from protocol.crypto import SecretKey
+from protocol.money import SECONDS_PER_DAY
 from protocol.types import Address, Hash32, PublicKey
 from protocol.vm.view import View
 
 DIRECTORY_VERSION: Final = 4
 """Of the messages between nodes, from which on they know the frames of the directory."""
+HAND_OVER_VERSION: Final = 5
+HAND_OVER_MS: Final = 30 * SECONDS_PER_DAY * 1_000
+"""By the time of blocks, a node that has lost the role waits so long for a successor."""
 LOOK_SECONDS: Final = 1.0
 ANNOUNCE_SECONDS: Final = 10.0
 RETRY_SECONDS_MAX: Final = 300.0
@@ -47,7 +51,7 @@ TIDY_SECONDS: Final = 600
 
 
 class DirectoryKeeper:
-    """Keeps the vault while this node holds the role `directory`, and wipes it when the role has ended.
+    """Keeps the vault while this node holds the role `directory`, and then hands it over and wipes it.
 
     Args:
         version_of: the newest version of the messages that a peer speaks.
@@ -71,9 +75,12 @@ class DirectoryKeeper:
         self._account, self._key = address_of_key(node_key.public_key), derive_vault_key(node_key)
         self._vault = DirectoryVault(home, self._key)
         self._replica = Replica(self._vault)
-        self.peers = DirectoryPeers(self._vault, network, self._is_fellow, self._keep_uploads, self._hurry)
+        self.peers = DirectoryPeers(self._vault, network, self._relate, self._keep_uploads, self._hurry)
         self.is_serving = False
-        self._has_caught_up = self._has_failed = False
+        self._has_caught_up = self._has_failed = self._is_handing_over = False
+        self._asked: dict[PeerId, set[tuple[Address, Hash32]]] = {}
+        """What each node that hands over has been asked for."""
+        self._ignored_until: dict[PeerId, float] = {}
         self._height = -1
         self._suspects: set[Address] = set()
         self._round: list[tuple[Address, Hash32]] = []
@@ -130,14 +137,17 @@ class DirectoryKeeper:
         with self._store.view() as state:
             return auth.holds_role(View(state), account, DIRECTORY)
 
-    def _is_fellow(self, peer: PeerId) -> bool:
-        return (
-            self.is_serving
-            and peer in self._network.peers()
-            and self._version_of(peer) >= DIRECTORY_VERSION
-            and self._holds_role(address_of_key(PublicKey(peer)))
-            and self._holds_role(self._account)
-        )
+    def _relate(self, peer: PeerId) -> Relation | None:
+        if not (self.is_serving or self._is_handing_over) or peer not in self._network.peers():
+            return None
+        version, is_holder = self._version_of(peer), self._holds_role(address_of_key(PublicKey(peer)))
+        if self.is_serving != self._holds_role(self._account):
+            return None
+        if self.is_serving and is_holder:
+            return Relation.FELLOW if version >= DIRECTORY_VERSION else None
+        if version < HAND_OVER_VERSION:
+            return None
+        return Relation.OUTSIDER if self.is_serving else Relation.SUCCESSOR if is_holder else None
 
     def _keep_uploads(self, items: Sequence[Item]) -> None:
         self._vault.check_room(items)
@@ -172,19 +182,30 @@ class DirectoryKeeper:
             if not self._is_caught_up() or head.time_ms < self._vault.load_time_ms():
                 return False
             self._has_caught_up = True
-        if not self._holds_role(self._account):
-            await self._leave()
-            return False
+        if not (is_holder := self._holds_role(self._account)):
+            self.is_serving, self._round, self._missing, self._unfetched = False, [], 0, 0
+            self.peers.missing.clear()
+            if not self._vault.folder.exists():
+                self._is_handing_over, self._replica, self._height = False, Replica(self._vault), -1
+                return False
         if head.height != self._height or self._suspects:
             suspects, self._suspects = self._suspects, set()
             if not await trio.to_thread.run_sync(self._follow, head.time_ms, suspects):
                 return True
-            self._height, self.is_serving = head.height, True
-        self._count_missing()
+            self._height = head.height
+        if is_holder and not self.is_serving:
+            await trio.to_thread.run_sync(self._vault.forget_dismissal)
+            self.is_serving, self._is_handing_over, self.peers.done_revision = True, False, None
+            self._hurry()
+        if is_holder:
+            self._count_missing()
         if (now := self._now()) >= self._tidy_at:
             await trio.to_thread.run_sync(self._tidy, now)
             self._tidy_at = now + TIDY_SECONDS
-        return await self._fetch()
+        if is_holder:
+            return await self._fetch() or await self._take_over()
+        await self._hand_over(head.time_ms)
+        return False
 
     def _tidy(self, now: int) -> None:
         with self._store.view() as state:
@@ -193,13 +214,51 @@ class DirectoryKeeper:
             if self._replica.follow(view, self._store.head().time_ms):
                 self._replica.wipe_old_uploads(now, collect_pending_commitments(view))
 
-    async def _leave(self) -> None:
-        self.is_serving, self._replica, self._round = False, Replica(self._vault), []
-        self._height, self._missing, self._unfetched = -1, 0, 0
-        self.peers.missing.clear()
-        if self._vault.folder.exists():
+    async def _hand_over(self, time_ms: int) -> None:
+        """Offer the vault, and wipe it once a successor needs nothing more from it, or none has come."""
+        if not self._is_handing_over:
+            self._is_handing_over = True
+            self._log.warning("directory.handing_over")
+        done_revision, self.peers.done_revision = self.peers.done_revision, None
+        if await trio.to_thread.run_sync(self._may_wipe, time_ms, done_revision):
+            self._is_handing_over = False
             await trio.to_thread.run_sync(self._vault.wipe_all)
             self._log.warning("directory.wiped")
+        elif trio.current_time() >= self._announce_at:
+            self.peers.offer()
+            self._announce_at = trio.current_time() + ANNOUNCE_SECONDS
+
+    def _may_wipe(self, time_ms: int, done_revision: int | None) -> bool:
+        if time_ms >= self._vault.note_dismissal(time_ms) + HAND_OVER_MS:
+            return True
+        if done_revision is None:
+            return False
+        with self._store.view() as state:
+            view = View(state)
+            # A successor asks for the upload of an open request only once the request has run.
+            return (
+                self._replica.follow(view, time_ms)
+                and done_revision >= self._replica.revision
+                and collect_pending_commitments(view).isdisjoint(self._vault.list_uploads())
+            )
+
+    async def _take_over(self) -> bool:
+        """Ask a node that has offered its vault for the next missing items, or tell it that none is left."""
+        for peer in list(self.peers.offers):
+            if trio.current_time() < self._ignored_until.get(peer, -math.inf):
+                continue
+            asked = self._asked.setdefault(peer, set())
+            batch = [one for one in self._replica.list_missing() if one not in asked][:DIRECTORY_ITEMS_MAX]
+            if not batch:
+                self.peers.report_done(peer, self._replica.revision)
+                self.peers.offers.discard(peer)
+                del self._asked[peer]
+            elif await self._fetch_from(peer, batch):
+                asked.update(batch)
+            else:  # Any node can make an offer, and a silent one must not hold up this loop.
+                self._ignored_until[peer] = trio.current_time() + RETRY_SECONDS_MAX
+            return True
+        return False
 
     def _follow(self, time_ms: int, suspects: set[Address]) -> bool:
         with self._store.view() as state:
@@ -235,9 +294,13 @@ class DirectoryKeeper:
                     self._retry_seconds = min(2 * self._retry_seconds, RETRY_SECONDS_MAX)
         return True
 
-    async def _fetch_from(self, peer: PeerId, batch: Sequence[tuple[Address, Hash32]]) -> None:
+    async def _fetch_from(self, peer: PeerId, batch: Sequence[tuple[Address, Hash32]]) -> bool:
+        """Fetch what a peer has of some items; returns whether it has looked for all that are missing."""
         wanted = [one for one in batch if self._replica.lacks(*one)]
         while wanted:
             looked, items = await self.peers.fetch(peer, wanted)
             await trio.to_thread.run_sync(self._replica.accept, items, self._now())
-            wanted = wanted[looked:] if looked else []
+            if not looked:
+                return False
+            wanted = wanted[looked:]
+        return True

@@ -1,13 +1,14 @@
 """The messages between directory nodes, in frames of the kind `DIRECTORY`.
 
-A node neither reads nor sends such a frame unless both ends hold the role `directory` at its newest block.
+What a node reads and sends depends on which end holds the role `directory` at its newest block. Items go only
+to a holder, and a node that has lost the role only hands them over.
 The links are encrypted, and a peer has proved the key from which its account follows.
 """
 
 from collections.abc import Callable, Sequence
 from contextlib import suppress
-from enum import IntEnum
-from typing import Final
+from enum import Enum, IntEnum
+from typing import Final, TypeAlias
 
 import trio
 
@@ -15,7 +16,7 @@ from node.backoffice.directory.items import ITEM_BYTES_MAX, Item
 from node.backoffice.directory.replica import collect_items
 from node.backoffice.directory.vault import DirectoryVault
 from node.common.errors import OperationError
-from node.common.ipc.directory_messages import DIRECTORY_ITEMS_MAX
+from node.common.ipc.directory_messages import COPY_SECONDS_MAX, DIRECTORY_ITEMS_MAX
 from node.daemon.net.peer_scoring import LATE_BYTES_A_POINT
 from node.daemon.net.transport import Channel, PeerId, Transport
 from node.daemon.net.wire import FrameKind, frame
@@ -26,12 +27,15 @@ from protocol.params import INT64_MAX
 from protocol.types import Address, Hash32
 
 COPY_SECONDS: Final = 3.0
-"""An officer waits so long for the second copy of an upload."""
+"""An officer waits so long for the second copy of an upload, plus the time that a slow link takes for it."""
+SLOW_LINK_BYTES_A_SECOND: Final = 100_000
 FETCH_SECONDS: Final = 60.0
 ANSWER_BYTES: Final = 1024 * 1024
 """An answer ends with the item that passes this size."""
 QUESTIONS_WAITING_MAX: Final = 16
 DIRECTORY_FRAME_BYTES_MAX: Final = ANSWER_BYTES + 2 * ITEM_BYTES_MAX
+
+_Message: TypeAlias = tuple[int, int, int, Value]
 
 
 class Kind(IntEnum):
@@ -46,32 +50,61 @@ class Kind(IntEnum):
     KEPT = 4
     MISSING = 5
     """Says by its number how many items the sender lacks."""
+    OFFER = 6
+    """Says that the sender has lost the role, and still has a vault."""
+    DONE = 7
+    """Says by its number up to which revision the sender needs nothing more from that vault."""
+
+
+class Relation(Enum):
+    """What a peer is to this node."""
+
+    FELLOW = "Both hold the role."
+    SUCCESSOR = "The peer holds the role, and this node hands over its vault."
+    OUTSIDER = "This node holds the role. The peer does not, but may have held it."
+
+
+_OF_FELLOWS: Final = (Kind.GET, Kind.ITEMS, Kind.PUT, Kind.KEPT, Kind.MISSING)
+_SENT: Final = {
+    Relation.FELLOW: _OF_FELLOWS,
+    Relation.SUCCESSOR: (Kind.OFFER, Kind.ITEMS),
+    Relation.OUTSIDER: (Kind.GET, Kind.DONE),
+}
+_READ: Final = {
+    Relation.FELLOW: _OF_FELLOWS,
+    Relation.SUCCESSOR: _SENT[Relation.OUTSIDER],
+    Relation.OUTSIDER: _SENT[Relation.SUCCESSOR],
+}
 
 
 class DirectoryPeers:
     """Asks the other directory nodes, and answers them.
 
     Args:
-        is_fellow: whether this node serves the directory, and a peer holds the role and knows these frames.
+        relate: what a peer is to this node; None if they have nothing to say to each other.
         keep_uploads: stores a peer's uploads; it runs in a worker thread.
         on_news: is told when a peer may have more items than before.
 
     Attributes:
         missing: how many items each connected fellow has said that it lacks.
+        offers: the peers that have offered their vault, until the offer is taken up.
+        done_revision: the newest that a successor has reported; None if there is no report.
     """
 
     def __init__(
         self,
         vault: DirectoryVault,
         network: Transport,
-        is_fellow: Callable[[PeerId], bool],
+        relate: Callable[[PeerId], Relation | None],
         keep_uploads: Callable[[Sequence[Item]], None],
         on_news: Callable[[], None],
     ) -> None:
         self.missing: dict[PeerId, int] = {}
-        self._vault, self._network, self._is_fellow = vault, network, is_fellow
+        self.offers: set[PeerId] = set()
+        self.done_revision: int | None = None
+        self._vault, self._network, self._relate = vault, network, relate
         self._keep_uploads, self._on_news = keep_uploads, on_news
-        self._asked, self._questions = trio.open_memory_channel[tuple[PeerId, Callable[[], Value]]](
+        self._asked, self._questions = trio.open_memory_channel[tuple[PeerId, Callable[[], _Message]]](
             QUESTIONS_WAITING_MAX
         )
         self._waiting: dict[tuple[PeerId, Kind, int], trio.MemorySendChannel[tuple[int, list[Item]]]] = {}
@@ -79,11 +112,12 @@ class DirectoryPeers:
 
     def list_fellows(self) -> list[PeerId]:
         """List the other directory nodes that are connected."""
-        return [peer for peer in self._network.peers() if self._is_fellow(peer)]
+        return [peer for peer in self._network.peers() if self._relate(peer) is Relation.FELLOW]
 
     def lose(self, peer: PeerId) -> None:
         """Stop waiting for a peer whose link has ended."""
         self.missing.pop(peer, None)
+        self.offers.discard(peer)
         self._give_up(peer, Kind.GET, Kind.PUT)
 
     def _give_up(self, peer: PeerId, *kinds: Kind) -> None:
@@ -98,6 +132,15 @@ class DirectoryPeers:
         for peer in self.list_fellows():
             self._send(peer, (int(Kind.MISSING), missing, 0, ()))
 
+    def offer(self) -> None:
+        """Tell the successors that this node has a vault to hand over."""
+        for peer in self._network.peers():
+            self._send(peer, (int(Kind.OFFER), 0, 0, ()))
+
+    def report_done(self, peer: PeerId, revision: int) -> None:
+        """Tell a peer that has offered its vault that this node needs nothing more from it."""
+        self._send(peer, (int(Kind.DONE), revision, 0, ()))
+
     async def fetch(self, peer: PeerId, wanted: Sequence[tuple[Address, Hash32]]) -> tuple[int, list[Item]]:
         """Return for how many of some items a peer has looked, and those that it has. Nothing is checked."""
         return await self._ask(peer, Kind.GET, tuple(wanted), FETCH_SECONDS) or (0, [])
@@ -105,9 +148,11 @@ class DirectoryPeers:
     async def copy(self, items: Sequence[Item]) -> int:
         """Send uploads to all fellows; returns how many have them on disk."""
         kept: list[PeerId] = []
+        size = sum(len(item.raw) for item in items)
+        seconds = min(COPY_SECONDS + size / SLOW_LINK_BYTES_A_SECOND, COPY_SECONDS_MAX)
 
         async def send(peer: PeerId) -> None:
-            if await self._ask(peer, Kind.PUT, tuple([item.raw for item in items]), COPY_SECONDS):
+            if await self._ask(peer, Kind.PUT, tuple([item.raw for item in items]), seconds):
                 kept.append(peer)
 
         async with trio.open_nursery() as nursery:
@@ -129,25 +174,31 @@ class DirectoryPeers:
             del self._waiting[place]
         return None
 
-    def _send(self, peer: PeerId, message: Value) -> bool:
-        return self._is_fellow(peer) and self._network.send(
-            peer, Channel.BULK, frame(FrameKind.DIRECTORY, codec.encode(message))
-        )
+    def _send(self, peer: PeerId, message: _Message) -> bool:
+        if (relation := self._relate(peer)) is None or message[0] not in _SENT[relation]:
+            return False
+        return self._network.send(peer, Channel.BULK, frame(FrameKind.DIRECTORY, codec.encode(message)))
 
     # --- answering
 
     def on_frame(self, peer: PeerId, payload: bytes) -> None:
-        """Take a frame. That of a node without the role is dropped: it may not have seen the block yet.
+        """Take a frame. One that does not fit the roles is dropped: its sender may be at another block.
 
         Raises:
-            Rejected: it does not decode, or is large and comes from such a node; the peer is at fault.
+            Rejected: it does not decode, or is large, unasked and from no fellow; the peer is at fault.
         """
-        if not self._is_fellow(peer):
-            if len(payload) > LATE_BYTES_A_POINT:
-                raise Rejected(Code.TOO_LARGE, "directory items from a node without the role", retry=True)
+        relation = self._relate(peer)
+        is_asked = any(asked == peer for asked, *_ in self._waiting)
+        if relation is not Relation.FELLOW and not is_asked and len(payload) > LATE_BYTES_A_POINT:
+            raise Rejected(Code.TOO_LARGE, "directory items from a node without the role", retry=True)
+        if relation is None:
             return
         fields = Reader(codec.decode(payload, DIRECTORY_FRAME_BYTES_MAX), "directory frame", 4)
         kind, number, looked = fields.uint(8), fields.integer(0, INT64_MAX), fields.uint(32)
+        if kind not in list(Kind):
+            raise Rejected(Code.MALFORMED, "directory frame of unknown kind")
+        if kind not in _READ[relation]:
+            return
         match kind:
             case Kind.GET:
                 wanted = fields.records(DIRECTORY_ITEMS_MAX, _read_wanted)
@@ -169,10 +220,12 @@ class DirectoryPeers:
                 self.missing[peer] = number
                 if is_news:
                     self._on_news()
-            case _:
-                raise Rejected(Code.MALFORMED, "directory frame of unknown kind")
+            case Kind.OFFER:
+                self.offers.add(peer)
+            case Kind.DONE:
+                self.done_revision = max(number, self.done_revision or 0)
 
-    def _queue(self, peer: PeerId, answer: Callable[[], Value]) -> None:
+    def _queue(self, peer: PeerId, answer: Callable[[], _Message]) -> None:
         with suppress(trio.WouldBlock):
             self._asked.send_nowait((peer, answer))
 
@@ -182,11 +235,11 @@ class DirectoryPeers:
             with suppress(OSError, OperationError):  # The asker counts no copy here.
                 self._send(peer, await trio.to_thread.run_sync(answer))
 
-    def _answer_get(self, number: int, wanted: Sequence[tuple[Address, bytes]]) -> Value:
+    def _answer_get(self, number: int, wanted: Sequence[tuple[Address, bytes]]) -> _Message:
         items, looked = collect_items(self._vault, wanted, ANSWER_BYTES)
         return (int(Kind.ITEMS), number, looked, tuple([item.raw for item in items]))
 
-    def _answer_put(self, number: int, items: Sequence[Item]) -> Value:
+    def _answer_put(self, number: int, items: Sequence[Item]) -> _Message:
         self._keep_uploads(items)
         return (int(Kind.KEPT), number, 0, ())
 

@@ -58,8 +58,11 @@ class Hello:
         return f"coopd {self.program or 'of an older release'} (messages {versions})"
 
 
-OURS: Final = Hello(1, 4, VERSION, find_commit())
-"""What this program speaks. Version 2 adds the frames `JOURNAL`, 3 `FAULTED`, and 4 `DIRECTORY`."""
+OURS: Final = Hello(1, 5, VERSION, find_commit())
+"""What this program speaks. Version 2 adds the frames `JOURNAL`, 3 `FAULTED`, and 4 `DIRECTORY`.
+
+Version 5 adds the hand-over of the directory.
+"""
 
 UNSPOKEN: Final = Hello(1, 1, "")
 """What a node speaks whose program knows no hello."""

@@ -111,6 +111,17 @@ def test_a_confirmation_says_what_is_signed_even_if_the_form_said_something_else
     assert "Put this note into the file of Tumaini" not in said and "Pay 1.00 KES to" in said
 
 
+def test_staff_are_warned_of_a_single_copy_and_approvers_of_the_last_directory_node(office):
+    director = office.laptop("director2", "members/6/details")
+    director.click("Add a note")
+    director.type("Called")
+    director.click("Continue")
+    director.see("Review and confirm", "Only one directory node holds these details so far.")
+    office.town.run(PEOPLE["director"].key_name, "--yes directory dismiss north --last")
+    director.go(f"approvals/{office.coop.ask('controls', 'requests', None)[-1].request}")
+    director.see("This dismisses the last directory node.")
+
+
 def test_two_directors_pay_the_nominees_on_the_list_in_the_directory(office):
     coop, heir = office.coop, office.address("subira")
     office.town.ok(PEOPLE["rehema"].key_name, f"--yes nominate '60% Subira = {heir}' '40% Amina <b>C</b>'")

@@ -21,6 +21,7 @@ import { loadDateWarning } from './moved_dates.js';
 import { addStaffTexts } from './texts.js';
 import { recall } from './till/recall.js';
 import { warnOfVoidedCounts } from './till/requests.js';
+import { warnOfOneCopy } from './uploads.js';
 import { user } from './user.js';
 import * as MODULES from './*/screen.js';
 
@@ -175,7 +176,7 @@ async function renew() {
 
 function start() {
   visit.isStaff = true;
-  visit.warn = warnOfVoidedCounts;
+  visit.warn = (calls) => [warnOfVoidedCounts(calls), warnOfOneCopy(calls)];
   visit.loadWarning = loadDateWarning;
   visit.recall = recall;
   addStaffTexts();

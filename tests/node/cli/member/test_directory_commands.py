@@ -232,8 +232,10 @@ def test_a_coop_with_the_released_rules_adopts_the_directory_by_its_members_vote
     serve(town, {})
     town.ok("reg", "--yes directory edit 4 --name 'Tumaini Wambiro'")
     assert "Tumaini Wambiro" in town.ok("till", "directory search tum")
-    assert "all records will be wiped" in town.run("d0", "--yes directory dismiss north").text
-    town.ok("d1", "--yes approvals approve 2")
+    refused = town.run("d0", "--yes directory dismiss north")
+    assert refused.code == 2 and "--last" in refused.text
+    assert "the last directory node" in town.run("d0", "--yes directory dismiss north --last").text
+    assert "the last directory node" in town.ok("d1", "--yes approvals approve 2")
     assert "directory.not_here" in town.run("till", "directory search tum").text
 
 

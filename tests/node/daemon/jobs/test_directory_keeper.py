@@ -10,9 +10,10 @@ import trio.testing
 
 from node.backoffice.directory.details import Contacts, Details
 from node.backoffice.directory.drafts import draft_new_record
-from node.backoffice.directory.items import ITEM_BYTES_MAX
+from node.backoffice.directory.items import ITEM_BYTES_MAX, Item, make_item
 from node.backoffice.directory.vault import DirectoryVault, derive_vault_key
 from node.common.ipc.directory_messages import (
+    COPY_SECONDS_MAX,
     DIRECTORY_ITEMS_MAX,
     DIRECTORY_NODES_MAX,
     AskDirectory,
@@ -22,9 +23,10 @@ from node.common.ipc.directory_messages import (
 )
 from node.daemon.jobs.directory_keeper import DIRECTORY_VERSION, RETRY_SECONDS_MAX, DirectoryKeeper
 from node.daemon.jobs.directory_peers import DIRECTORY_FRAME_BYTES_MAX, QUESTIONS_WAITING_MAX, Kind
+from node.daemon.net.hello import OURS
 from protocol import codec
 from protocol.contracts import auth
-from protocol.contracts.directory.records import DIRECTORY
+from protocol.contracts.directory.records import DIRECTORY, EntryKind
 from protocol.contracts.members.records import ROLE_HOLDERS_MAX
 from protocol.contracts.policies import address_of_key
 from protocol.errors import Rejected
@@ -45,26 +47,33 @@ GET = make_frame(Kind.GET, [(ADA, item.compute_commitment()) for item in ITEMS])
 
 
 class Node:
-    """A keeper over a state that the test writes, with two peers that are silent."""
+    """A keeper over a state that the test writes, with two peers that are silent unless one is `other`."""
 
-    def __init__(self, home):
+    def __init__(self, home, key=ME):
         self.state, self.height, self.time_ms = MemoryState(), 0, NOW * 1_000
-        self.is_caught_up, self.sent = True, []
-        self.vault = DirectoryVault(home, derive_vault_key(ME))
+        self.is_caught_up, self.sent, self.version = True, [], OURS.newest
+        self.vault = DirectoryVault(home, derive_vault_key(key))
+        self.key, self.other = key, None
         network = SimpleNamespace(
-            me=ME.public_key,
-            peers=lambda: (FELLOW.public_key, OTHER.public_key),
-            send=lambda peer, _, data: self.sent.append((peer, codec.decode(data[1:], 1 << 20))) or True,
+            me=key.public_key,
+            peers=lambda: tuple(one.public_key for one in (ME, FELLOW, OTHER) if one is not key),
+            send=self.send,
         )
         self.keeper = DirectoryKeeper(
             home,
             self,
             network,
-            ME,
-            version_of=lambda _: DIRECTORY_VERSION,
+            key,
+            version_of=lambda _: self.version,
             is_caught_up=lambda: self.is_caught_up,
             now=lambda: NOW,
         )
+
+    def send(self, peer, _, data):
+        self.sent.append((peer, codec.decode(data[1:], 1 << 22)))
+        if self.other is not None and peer == self.other.key.public_key:
+            self.other.keeper.peers.on_frame(self.key.public_key, data[1:])
+        return True
 
     def head(self):
         return SimpleNamespace(height=self.height, time_ms=self.time_ms)
@@ -221,6 +230,116 @@ def test_a_fellow_that_begins_to_serve_after_it_was_asked_is_asked_again_at_once
             node.keeper.peers.on_frame(FELLOW.public_key, make_frame(Kind.MISSING, ()))
             await trio.sleep(2)
             assert len(node.list_sent(Kind.GET)) == 2
+
+    run(tmp_path, story)
+
+
+async def dismiss(node):
+    node.commit([ME])
+    await trio.sleep(5)
+    node.commit([])
+    await trio.sleep(5)
+
+
+def test_a_dismissed_node_serves_nobody_and_keeps_its_vault_for_30_days_of_blocks(tmp_path):
+    async def story(node):
+        await dismiss(node)
+        assert not (await node.keeper.answer(AskDirectory(), {})).key
+        node.keeper.peers.on_frame(OTHER.public_key, GET)
+        node.time_ms += 30 * 86_400_000 - 1
+        node.commit([], ITEMS[:1])
+        await trio.sleep(30)
+        assert node.sent == [] and node.vault.list_filed(ADA) == {ITEMS[0].compute_commitment()}
+
+    async def after_a_restart(node):
+        node.time_ms += 30 * 86_400_000
+        node.commit([], ITEMS[:1])
+        await trio.sleep(5)
+        assert not node.vault.folder.exists()
+
+    run(tmp_path, story)
+    run(tmp_path, after_a_restart)
+
+
+def test_a_node_that_is_appointed_again_has_30_new_days(tmp_path):
+    async def story(node):
+        await dismiss(node)
+        node.time_ms += 30 * 86_400_000
+        await dismiss(node)
+        assert len(node.vault.list_filed(ADA)) == 2
+
+    run(tmp_path, story)
+
+
+@pytest.mark.parametrize("is_behind", [False, True])
+def test_a_successor_gets_everything_before_the_dismissed_node_wipes_it(tmp_path, is_behind):
+    """The nominees are a member's own entry, which the count of missing items leaves out."""
+    items = [*ITEMS, make_item(ADA, EntryKind.NOMINEES, {})]
+
+    async def story(old):
+        new = Node(tmp_path / "new", FELLOW)
+        new.vault.store(ITEMS)
+        old.vault.store(items)
+        old.other, new.other = new, old
+        new.commit([FELLOW])
+        old.commit([FELLOW])
+        old.commit([FELLOW], items)
+        if not is_behind:
+            new.commit([FELLOW], items)
+        async with trio.open_nursery() as nursery:
+            nursery.start_soon(new.keeper.run)
+            await trio.sleep(60)
+            if is_behind:
+                assert len(old.vault.list_filed(ADA)) == 3
+                new.commit([FELLOW], items)
+                await trio.sleep(60)
+            nursery.cancel_scope.cancel()
+        assert len(new.vault.list_filed(ADA)) == 3 and not old.vault.folder.exists()
+
+    (tmp_path / "new").mkdir()
+    run(tmp_path, story)
+
+
+def test_a_node_that_hands_over_is_asked_and_given_nothing(tmp_path):
+    async def story(node):
+        node.commit([ME])
+        await trio.sleep(5)
+        node.keeper.peers.on_frame(FELLOW.public_key, make_frame(Kind.OFFER, ()))
+        node.keeper.peers.on_frame(FELLOW.public_key, GET)
+        node.keeper.peers.on_frame(FELLOW.public_key, make_frame(Kind.PUT, [ITEMS[0].raw]))
+        node.vault.add_uploads(ITEMS[:1], NOW)
+        await node.keeper.answer(AskDirectory((ITEMS[0].compute_commitment(),)), {})
+        await trio.sleep(30)
+        assert {message[0] for _, message in node.sent} == {Kind.DONE}
+
+    run(tmp_path, story)
+
+
+def test_a_successor_of_an_earlier_release_is_offered_nothing(tmp_path):
+    async def story(node):
+        node.version = DIRECTORY_VERSION
+        node.commit([FELLOW])
+        await trio.sleep(30)
+        assert node.sent == [] and len(node.vault.list_filed(ADA)) == 2
+
+    run(tmp_path, story)
+
+
+def test_an_upload_waits_for_its_second_copy_as_long_as_a_slow_link_takes(tmp_path):
+    async def confirm(node):
+        await trio.sleep(17)  # 2 MiB at 1 Mbit/s
+        ((_, (_, number, *_)),) = node.list_sent(Kind.PUT)
+        node.keeper.peers.on_frame(FELLOW.public_key, codec.encode((int(Kind.KEPT), number, 0, ())))
+
+    async def story(node):
+        node.commit([ME, FELLOW])
+        await trio.sleep(5)
+        async with trio.open_nursery() as nursery:
+            nursery.start_soon(confirm, node)
+            assert await node.keeper.peers.copy([Item(ITEMS[0].raw.ljust(2 << 20))]) == 1
+        began = trio.current_time()
+        assert await node.keeper.peers.copy([Item(ITEMS[0].raw.ljust(1 << 20))] * 3) == 0
+        assert trio.current_time() - began == pytest.approx(COPY_SECONDS_MAX)
 
     run(tmp_path, story)
 

@@ -5,8 +5,9 @@ import { draft, form, openSheet, textField, write } from '../../controls.js';
 import { h } from '../../dom.js';
 import { t } from '../../i18n.js';
 import { findMethod } from '../../methods/book.js';
-import { Refused, call } from '../../rpc.js';
+import { Refused } from '../../rpc.js';
 import { findPerson, loadPeople } from '../people.js';
+import { putItem } from '../uploads.js';
 
 const PART_BYTES = 512 * 1024;
 const UTF8_BYTES_MAX = 4;
@@ -35,7 +36,7 @@ export async function uploadFile(file, about = {}) {
   let stored = null;
   for (let offset = 0; offset < file.size; offset += PART_BYTES) {
     const data = await toBase64(file.slice(offset, offset + PART_BYTES));
-    stored = await call('directory_putAttachment', {
+    stored = await putItem('directory_putAttachment', {
       ...about,
       name: file.name.slice(-100),
       size: file.size,
@@ -51,7 +52,7 @@ export async function uploadFile(file, about = {}) {
  * @param {string} text
  * @param {{account?: string, topic?: string}} [about]
  */
-export const uploadNote = async (text, about = {}) => readKept(await call('directory_putNote', { ...about, text }));
+export const uploadNote = async (text, about = {}) => readKept(await putItem('directory_putNote', { ...about, text }));
 
 /**
  * The account of the first of some people who has a record in the directory.

@@ -11,6 +11,7 @@ import { badge, banner, panel, split } from '../parts.js';
 import { personText } from '../people.js';
 import { dayField, dayOfIso, isoDay, selectField, selected, textArea } from '../reports/fields.js';
 import { holds, officeTitle, user } from '../user.js';
+import { putItem } from '../uploads.js';
 
 const WEIGHTS = { remark: FindingWeight.REMARK, minor: FindingWeight.MINOR, major: FindingWeight.MAJOR };
 const ANSWER_DAYS = 14;
@@ -73,7 +74,7 @@ async function signWithWords(name, values, key) {
     draft.words = MISSING;
     return redraw();
   }
-  const { commitment, calls } = await call('directory_putNote', { text, topic: 'finding' });
+  const { commitment, calls } = await putItem('directory_putNote', { text, topic: 'finding' });
   const say = (one, { isDone }) => {
     const { owner, due, finding } = one.values;
     const gaps = {

@@ -11,6 +11,7 @@ import { sha256 } from '../../sha256.js';
 import { badge } from '../parts.js';
 import { findPerson, loadPeople, personName, personText } from '../people.js';
 import { holds, user } from '../user.js';
+import { putItem } from '../uploads.js';
 
 /** What stands in a field, in place of its text, after it was left empty although it is needed. */
 const MISSING = null;
@@ -59,7 +60,7 @@ export function readNote(name, isNeeded) {
 
 async function upload(member, topic, text) {
   await loadPeople([member]);
-  const { commitment, calls } = await call('directory_putNote', { account: findPerson(member).address, topic, text });
+  const { commitment, calls } = await putItem('directory_putNote', { account: findPerson(member).address, topic, text });
   return { digest: commitment, calls: calls.map((one) => [one.method, one.arguments]) };
 }
 

@@ -4,6 +4,7 @@ import { attempt, button, draft, write } from '../../controls.js';
 import { h } from '../../dom.js';
 import { t } from '../../i18n.js';
 import { Refused, call } from '../../rpc.js';
+import { putItem } from '../uploads.js';
 
 const PART_BYTES = 384 * 1024;
 const PICTURE_PIXELS_MAX = 800;
@@ -103,7 +104,7 @@ export async function uploadFile(account, { name, bytes }, topic) {
   let upload;
   for (let offset = 0; offset < bytes.length; offset += PART_BYTES) {
     const data = encodeBase64(bytes.subarray(offset, offset + PART_BYTES));
-    upload = await call('directory_putAttachment', { account, name, topic, size: bytes.length, offset, data });
+    upload = await putItem('directory_putAttachment', { account, name, topic, size: bytes.length, offset, data });
   }
   return { digest: upload.commitment, calls: readUpload(upload.calls) };
 }

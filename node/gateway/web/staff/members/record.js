@@ -13,6 +13,7 @@ import { list } from '../list.js';
 import { banner, panel } from '../parts.js';
 import { personText, refreshPeople } from '../people.js';
 import { holds } from '../user.js';
+import { putItem } from '../uploads.js';
 import { compareRecord } from './changes.js';
 import { describeChange } from './details.js';
 import { decodeBase64, fileField, readUpload, uploadFile } from './files.js';
@@ -85,7 +86,7 @@ function noteButton(file) {
   const add = async () => {
     if (!draft.note?.trim()) return write('isChecked', true);
     const text = draft.note;
-    const { calls } = await call('directory_putNote', { account: file.address, text });
+    const { calls } = await putItem('directory_putNote', { account: file.address, text });
     await act(readUpload(calls), {
       say: sayAbout(file, 'directory.attach', 'members.note'),
       more: () => h('p.note-text', text),

@@ -63,6 +63,12 @@ export async function dismiss(address, role) {
  * @returns {Promise<(() => any) | null>} draws them
  */
 export async function loadConsequences(calls) {
+  const nodes = calls.filter(({ name, values }) => name === 'members.revoke_role' && values.role === 'directory');
+  if (nodes.length) {
+    const { status } = await ask({ 'status?': ['directory_getStatus'] });
+    const isDismissed = ({ account }) => nodes.some(({ values }) => values.holder === account);
+    if (status?.isAdopted && status.nodes.every(isDismissed)) return () => banner('bad', t('products.lastNode'));
+  }
   const ends = ({ name, values }) =>
     name === 'members.revoke_role' ||
     (name === 'assets.set_cashier' && !values.floatLimit) ||

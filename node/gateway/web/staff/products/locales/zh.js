@@ -59,6 +59,7 @@ export const TEXTS = {
   'products.officer': '姓名',
   'products.until': '至 {day}',
   'products.dismiss': '免去全部职务',
+  'products.lastNode': '这会免去最后一个名录节点。另一个节点上任之前，工作人员看不到姓名；30 天内没有节点上任，全部档案就会被清除。',
   'products.link': '登记社员号',
   'products.membership': '本人的社员身份（另有社员账户时填写）',
   'products.tillHolds': '现金箱里还有 {sum}。',

@@ -39,7 +39,9 @@ def decode_ballot(raw: bytes) -> HandedBallot:
     return from_value(HandedBallot, value)
 
 
-def check_handed(view: View, genesis_hash: Hash32, handed: HandedBallot, now: int) -> None:
+def check_handed(
+    view: View, genesis_hash: Hash32, handed: HandedBallot, now: int, closing_seconds: int = CLOSING_SECONDS
+) -> None:
     """Check that a node can take a ballot now, and that the chain will.
 
     Raises:
@@ -47,6 +49,6 @@ def check_handed(view: View, genesis_hash: Hash32, handed: HandedBallot, now: in
     """
     proposal, poll = get_proposal(view, handed.proposal), s.get_poll(view, handed.proposal)
     check_open(proposal, now)
-    if now >= proposal.ends - CLOSING_SECONDS:
-        fail(VotingError.STATE, "voting.ends", proposal.ends - CLOSING_SECONDS, now)
+    if now >= proposal.ends - closing_seconds:
+        fail(VotingError.STATE, "voting.ends", proposal.ends - closing_seconds, now)
     check_ballot(view, genesis_hash, handed.proposal, poll, handed.ballot)

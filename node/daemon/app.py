@@ -43,6 +43,7 @@ from node.daemon.jobs.peer_journal import PeerJournal
 from node.daemon.jobs.surplus_allocation import ListMaker
 from node.daemon.jobs.surplus_payout import ListSender
 from node.daemon.mempool.ballot_box import BallotBox
+from node.daemon.mempool.ballot_shares import SHARES_VERSION, BallotShares
 from node.daemon.mempool.fault_screen import FaultScreen
 from node.daemon.mempool.intake import Intake
 from node.daemon.mempool.mempool import Mempool
@@ -144,6 +145,7 @@ FRAME_RATES: Final = {
     int(FrameKind.JOURNAL): Rate(1_000, 2_000),
     int(FrameKind.FAULTED): Rate(60, 400),
     int(FrameKind.DIRECTORY): Rate(1_000, 2_000),
+    int(FrameKind.BALLOTS): Rate(1_000, 2_000),
     UNKNOWN_KIND: Rate(50, 400),
     REPEATED: Rate(200, 500),
 }
@@ -205,6 +207,7 @@ class Daemon:
         self.lists = ListMaker(store, self.executor, self.peer_journal, config, node_key.public_key)
         self._list_sender = ListSender(store, self.executor, self.intake, clock, node_key, config.lists_path)
         self.directory = self._directory()
+        self.ballot_shares = self._ballot_shares()
         self.handlers = NodeHandlers(self)
         self.ipc = IpcServer(config.socket_path, self.handlers)
         self.offences = PeerScores(FRAME_RATES)
@@ -241,6 +244,7 @@ class Daemon:
             nursery.start_soon(self._list_sender.run, self.new_block)
             nursery.start_soon(post_statements, self.config.lists_path, self.store, *sender, self.new_block)
             nursery.start_soon(self.ballots.run, self.intake, self.clock)
+            nursery.start_soon(self.ballot_shares.run)
             nursery.start_soon(self.broadcast.run)
             nursery.start_soon(self._tidy_readers)
             nursery.start_soon(self.snapshots.run)
@@ -340,6 +344,22 @@ class Daemon:
             self._node_key,
             version_of=lambda peer: self.links.hello_of(peer).newest,
             is_caught_up=lambda: is_caught_up(self),
+            now=lambda: self.executor.compute_now(self.clock.wall_ms()),
+        )
+
+    def _ballot_shares(self) -> BallotShares:
+        def list_holders() -> list[PeerId]:
+            keys = {one.node_key for one in self.executor.record.validators}
+            peers = [peer for peer in self.network.peers() if PublicKey(peer) in keys]
+            return [peer for peer in peers if self.links.hello_of(peer).newest >= SHARES_VERSION]
+
+        return BallotShares(
+            self.config.home / "ballots",
+            self.store,
+            self.ballots,
+            self.network,
+            self._node_key,
+            list_holders=list_holders,
             now=lambda: self.executor.compute_now(self.clock.wall_ms()),
         )
 
@@ -542,6 +562,8 @@ class Daemon:
                 self.peer_journal.on_frame(peer, payload)
             case FrameKind.DIRECTORY:
                 self.directory.peers.on_frame(peer, payload)
+            case FrameKind.BALLOTS:
+                self.ballot_shares.on_frame(peer, payload)
             case FrameKind.FAULTED:
                 self.screen.hear(decode_faulted(payload))
 

@@ -149,3 +149,25 @@ def test_a_node_keeps_a_ballot_over_a_kill_and_casts_it(village):
     assert counted == {"askers": 1, "ballots": 1, "elected": [2], "hasOwn": True, "isSound": True}
     logs = read_files(village.home, "*.log").decode()
     assert logs and file.name.partition("-")[2][:16] not in logs
+
+
+def test_a_ballot_counts_although_its_node_is_off_until_the_vote_has_ended(village):
+    village.coop("ada", "call-election", "Auditor", "auditor")
+    village.coop("bo", "vote", "stand", 1)
+    for clerk in ("eve", "fay"):
+        village.coop(clerk, "vote", "clerk", 1)
+    village.advance("7d")
+    settle(village)
+    village.coop("ada", "vote", "secret", 1, "bo")
+    for clerk in ("eve", "fay"):
+        village.coop(clerk, "vote", "clerk", 1)
+    village.coop("ada", "--rpc", village.net.node("n3").url, "vote", "secret", 1)
+    (file,) = Path(village.net.node("n3").home, "ballots").iterdir()
+    token, ends = file.name.partition("-")[2], village.ask("voting_proposal", proposal=1)["ends"]
+    for name in ("n1", "n2"):
+        kept = read_files(Path(village.net.node(name).home, "ballots"))
+        assert kept and bytes.fromhex(token) not in kept
+    now = settle(village)
+    village.coopd("localnet", "kill", "n3")
+    village.advance(f"{(ends - now) // 60 - 4}m")
+    wait_until(lambda: village.ask("voting_poll", proposal=1)["ballots"] == 1, "the ballot is cast")

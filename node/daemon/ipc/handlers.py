@@ -82,14 +82,16 @@ class NodeHandlers:
         self._parts.driver.evidence.add(decode_evidence(evidence))
         await trio.lowlevel.checkpoint()
 
-    def save_ballot(self, ballot: bytes) -> None:
-        """Take a secret ballot into the box.
+    async def save_ballot(self, ballot: bytes) -> None:
+        """Take a secret ballot into the box, and give its shares to other validators if they answer.
 
         Raises:
             Rejected: it would not count, or cannot be kept.
         """
         parts = self._parts
-        parts.ballots.add(ballot, parts.executor.compute_now(parts.clock.wall_ms()))
+        handed = parts.ballots.add(ballot, parts.executor.compute_now(parts.clock.wall_ms()))
+        if handed is not None:
+            await parts.ballot_shares.share(handed)
 
     async def directory(self, request: AskDirectory) -> DirectoryState:
         """Copy uploads to the other directory nodes, and report the state of the member directory."""

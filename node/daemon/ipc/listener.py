@@ -67,7 +67,7 @@ class Handlers(Protocol):
 
     async def accuse(self, evidence: bytes) -> None: ...
 
-    def save_ballot(self, ballot: bytes) -> None: ...
+    async def save_ballot(self, ballot: bytes) -> None: ...
 
     async def admin(self, command: str, arguments: tuple[str, ...]) -> None: ...
 
@@ -200,7 +200,7 @@ class IpcServer:
                 await self._handlers.accuse(evidence)
                 return Done()
             case KeepBallot(ballot):
-                self._handlers.save_ballot(ballot)
+                await self._handlers.save_ballot(ballot)
                 return Done()
             case AskDirectory():
                 return await self._handlers.directory(request)

@@ -2,7 +2,7 @@
 
 A ballot is a file named by its token until the chain has it; nothing is logged about one. Ballots go at the
 full hour, in the order of their tokens. While tokens are still given, fewer than `CROWD` stay in the box: one
-that followed its asker alone would be his.
+that followed its asker alone would be his. `ballot_shares.py` keeps them safe from the loss of this node.
 
 *Source*: docs/board/proposals.md#make-ballots-secret.
 """
@@ -14,7 +14,7 @@ from typing import Final
 
 import trio
 
-from node.common.ballot_checks import HandedBallot, check_handed, decode_ballot
+from node.common.ballot_checks import CLOSING_SECONDS, HandedBallot, check_handed, decode_ballot
 from node.common.clock import Clock
 from node.common.files import sync, write_whole
 from node.common.log import get_logger
@@ -63,8 +63,11 @@ class BallotBox:
             except (OSError, Rejected):
                 self._log.warning("ballots.file_damaged")
 
-    def add(self, raw: bytes, now: int) -> None:
-        """Take a ballot; it is on disk when this returns.
+    def add(self, raw: bytes, now: int, *, is_rescued: bool = False) -> HandedBallot | None:
+        """Take a ballot; it is on disk when this returns. Returns it, unless the chain has counted it.
+
+        Args:
+            is_rescued: another node has taken it in time, so it is taken until the vote's last second.
 
         Raises:
             Rejected: the chain would not take it, or not from this node; FULL: the disk does not; FAULT:
@@ -74,7 +77,9 @@ class BallotBox:
         with self._store.view() as state:
             view = View(state)
             try:
-                check_handed(view, self._executor.rules.genesis_hash, handed, now)
+                check_handed(
+                    view, self._executor.rules.genesis_hash, handed, now, 0 if is_rescued else CLOSING_SECONDS
+                )
             except CallFailed as failed:
                 raise Rejected(Code.MALFORMED, failed.reason.rule) from None
             except Rejected:
@@ -90,8 +95,10 @@ class BallotBox:
             if not auth.is_open(view, address_of_key(self._node_key.public_key)):
                 raise Rejected(Code.NO_ACCOUNT, "this node has no account to cast ballots from")
             token = handed.ballot.token
-            if token in self._held.get(handed.proposal, ()) or _is_counted(view, handed.proposal, token):
-                return
+            if _is_counted(view, handed.proposal, token):
+                return None
+            if (held := self._held.get(handed.proposal, {}).get(token)) is not None:
+                return HandedBallot(handed.proposal, held)
         try:
             if not self._folder.exists():
                 self._folder.mkdir(0o700)
@@ -103,6 +110,22 @@ class BallotBox:
             self._hour = now // HOUR_SECONDS
         self._hold(handed)
         self._news.wake()
+        return handed
+
+    def list_held(self) -> list[HandedBallot]:
+        """List the ballots in the order of their tokens, which says nothing of when they came."""
+        held = self._held.items()
+        return [HandedBallot(number, ballots[token]) for number, ballots in held for token in sorted(ballots)]
+
+    def is_cast(self, number: int, token: bytes, now: int) -> bool:
+        """Return whether the chain has counted a ballot, and all that go with it, among which it hides."""
+        with self._store.view() as state:
+            view = View(state)
+            if not _is_counted(view, number, token):
+                return False
+            return (
+                not self._released.get(number) or now >= get_proposal(view, number).ends - LAST_CALL_SECONDS
+            )
 
     def on_block(self) -> None:
         """Look at the ballots again, if there are any: a block may have counted them, or ended their vote."""
@@ -137,7 +160,8 @@ class BallotBox:
         if s.find_poll(view, number) is None:  # The node catches up, and has not come to it yet.
             return
         held, ends = self._held[number], get_proposal(view, number).ends
-        if now >= ends or not held:
+        # By a block, so that a wrong clock deletes no ballot.
+        if self._executor.head.time_ms // 1_000 >= ends or not held:
             if lost := sum(not _is_counted(view, number, token) for token in held):
                 self._log.warning("ballots.not_cast", proposal=number, ballots=lost)
             for token in list(held):

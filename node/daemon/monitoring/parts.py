@@ -11,6 +11,7 @@ from node.daemon.consensus.signing_permission import SigningPermission
 from node.daemon.jobs.directory_keeper import DirectoryKeeper
 from node.daemon.jobs.surplus_allocation import ListMaker
 from node.daemon.mempool.ballot_box import BallotBox
+from node.daemon.mempool.ballot_shares import BallotShares
 from node.daemon.mempool.intake import Intake
 from node.daemon.mempool.mempool import Mempool
 from node.daemon.monitoring.job_backlog import Backlog
@@ -38,6 +39,7 @@ class Parts(Protocol):
     mempool: Mempool
     intake: Intake
     ballots: BallotBox
+    ballot_shares: BallotShares
     builder: Builder
     driver: Driver
     sync: BlockSync

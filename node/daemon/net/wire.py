@@ -61,6 +61,8 @@ class FrameKind(IntEnum):
     """From version 3 of the messages on."""
     DIRECTORY = 12
     """From version 4 of the messages on."""
+    BALLOTS = 13
+    """From version 5 of the messages on."""
 
 
 UNKNOWN_KIND: Final = 0

@@ -5,6 +5,7 @@ import json
 import pytest
 
 from node.backoffice.payouts.checking import _SHOWN_CHARS_MAX, FILE_BYTES_MAX
+from node.backoffice.payouts.orders import TOWN_CHARS_MAX
 from node.client.destinations import Destination, write_destinations
 from node.client.directory_calls import read_calls
 from node.common.failure import Failure, slug_of
@@ -154,6 +155,9 @@ def test_sepa_transfers_get_a_batch_of_their_own(tmp_path, monkeypatch):
             town.ok("m1", f"--yes bank payout approve {batch}")
         assert "needs the co-op's address" in refused(town, "m6", f"{WRITE} a.xml")
         assert "two letters" in refused(town, "m6", f"{WRITE} a.xml --town Köln --country Germany")
+        longest = f"{WRITE} a.xml --country DE --dry-run --town {'K' * TOWN_CHARS_MAX}"
+        town.ok("m6", longest)
+        assert "a town of up to 35 characters" in refused(town, "m6", f"{longest}K")
         assert states(town.coop, 1, 3) == ["approved"] * 2
         town.ok("m6", f"{WRITE} a.xml --town Köln --country de")
         written = (tmp_path / "a.xml").read_bytes()

@@ -4,6 +4,7 @@ import re
 
 from tests.web.staff import bank_steps
 from tests.web.staff.acceptance.directory import TUMAINI
+from tests.web.staff.acceptance.year_result import DECEMBER_AT_THE_BANK, RESULT
 from tests.web.staff.books import select
 from tests.web.staff.counter_steps import ask
 from tests.web.staff.test_accounting import open_each_line, pay_rent, post_bank_interest
@@ -20,7 +21,7 @@ DECEMBER = (
     (18, "SALARIES DEC", -180_000, "5020.5000 Salaries"),
     (31, "CREDIT INTEREST", 6_120, "4090 Other income"),
 )
-"""The rest of December at the bank, after the employer's 200,250. These lines lower the result by 179,100."""
+"""The rest of December at the bank, after the employer's 200,250."""
 
 
 def step_21_rent_a_journal_entry_and_the_trial_balance(people):
@@ -62,8 +63,8 @@ def post_december(people):
 
 
 def close_year(people):
-    result = int(read_year(people)["result"]) - 179_100_00
-    shown = f"{result // 100:,}.{result % 100:02}"
+    assert int(read_year(people)["result"]) == RESULT - DECEMBER_AT_THE_BANK
+    shown = f"{RESULT // 100:,}.{RESULT % 100:02}"
     post_december(people)
     director = people.laptop("director", "reports/results/2026-01-01/2026-12-31")
     # The old books have salaries of 96,000 and rent of 33,000.
@@ -73,7 +74,7 @@ def close_year(people):
     director.click("Close 2026")
     director.sign("2026", button="Send to the board")
     people.approve("director2", "Board resolution", "2026", shown)
-    assert int(read_year(people)["result"]) == result
+    assert int(read_year(people)["result"]) == RESULT
     director.click("Distribute the surplus")
     return director
 

@@ -3,7 +3,7 @@
 The caller credits the member's current account and allocates the amount in the same call. It first repays the
 member's claim in class 1630, and then the parts that name a target, in their order. What no part names pays
 what is due on the member's loans, oldest first. Owed charges come last. The rest stays in the current
-account, and so does whatever a target refuses.
+account, and so does whatever a target refuses. If that money is late, it enters the exceptions report.
 
 Each step runs with the member's authority but without the member's signature, so the steps together never
 move more than the amount. Nothing is stored here: the caller keeps the moves if it may have to reverse them.
@@ -24,7 +24,7 @@ from protocol.contracts.lending import records as loans
 from protocol.contracts.lending.catch_up import catch_up
 from protocol.contracts.lending.clearing import note_deposit
 from protocol.contracts.lending.debts import keeping_proceeds
-from protocol.contracts.lending.estates import reaching_estate, was_free_on
+from protocol.contracts.lending.estates import find_freeze_day, reaching_estate
 from protocol.contracts.lending.outside_payments import (
     STEP_GAS_MAX,
     CreditDays,
@@ -42,6 +42,7 @@ from protocol.contracts.shares.rules import SharesRules
 from protocol.contracts.treasury import cut_off
 from protocol.contracts.treasury.paid_charges import pay_charges, reverse_charges
 from protocol.contracts.treasury.rules import TreasuryRules
+from protocol.contracts.treasury.value_dates import note_refused
 from protocol.types import Address
 from protocol.vm.context import Context
 from protocol.vm.kinds import Choice, Integer
@@ -142,14 +143,15 @@ def allocate(
     """
     allocation = _Allocation(ctx, account, asset, amount, value_day, loan_day or value_day)
     member = allocation.member
-    with reaching_estate(ctx, member, asset, when=was_free_on(ctx, member, allocation.loan_day)):
+    frozen_since = find_freeze_day(ctx, member)
+    with reaching_estate(ctx, member, asset, when=allocation.loan_day < frozen_since):
         is_late = value_day < ctx.environment.day and LendingRules.of(ctx).value_dates
         other_money = max(count_collectable(ctx.view, account, asset) - amount, 0) if is_late else 0
         note_deposit(ctx, account, asset, amount, value_day)
         allocation.distribute(parts)
         note_deposit(ctx, account, asset, -_sum_repaid(allocation.moves), value_day)
         if is_late:
-            catch_up(ctx, member, asset, other_money, value_day)
+            catch_up(ctx, member, asset, other_money, value_day, frozen_since or ctx.environment.day)
         outside_payments.refund_overpayments(ctx, member, asset, allocation.loan_day)
     return tuple(allocation.moves)
 
@@ -179,6 +181,8 @@ class _Allocation:
             unnamed -= share
             if share and was_target(ctx, self.member, asset, part, self.loan_day):
                 self.serve(part, share)
+            elif part.target != Target.LOAN:
+                note_refused(ctx, asset, share, day, self.member)
         self.pay_due(unnamed)
         self.note(Target.CHARGES, 0, *pay_charges(ctx, account, asset, self.left, day))
         self.note(Target.CURRENT_ACCOUNT, 0, self.left)
@@ -201,7 +205,9 @@ class _Allocation:
             with reaching_estate(self.ctx, self.member, self.asset):
                 self._pay_loan(part.number, amount, is_only_due=False)
         elif part.target != Target.CURRENT_ACCOUNT:
-            _succeeds(self.ctx, partial(self._put_aside, part, amount))
+            is_taken = _succeeds(self.ctx, partial(self._put_aside, part, amount))
+            if not is_taken:
+                note_refused(self.ctx, self.asset, amount, self.value_day, self.member)
 
     def _put_aside(self, part: Part, amount: int) -> None:
         if part.target == Target.SAVINGS:

@@ -23,10 +23,19 @@ def describe_moved(moved: MovedDate, amount: str) -> Message:
         what = _("{amount} for loan {n}", amount=amount, n=moved.loan)
     elif moved.member:
         what = _("{amount} for member {n}", amount=amount, n=moved.member)
+    dated, effective = format_day(moved.value_day), format_day(moved.effective_day)
+    if moved.reason == Reason.REFUSED:
+        return _(
+            "{what} is dated {dated} but stays in the current account, because the savings, shares or loan "
+            "could not take it on {effective}.",
+            what=what,
+            dated=dated,
+            effective=effective,
+        )
     return _(
         "{what} is dated {dated} but counts from {effective}, because {reason}.",
         what=what,
-        dated=format_day(moved.value_day),
-        effective=format_day(moved.effective_day),
+        dated=dated,
+        effective=effective,
         reason=_REASONS[moved.reason],
     )

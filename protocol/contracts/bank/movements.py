@@ -20,7 +20,7 @@ from protocol.contracts.members.records import OPEN_STATUSES, MemberStatus, get_
 from protocol.contracts.teller.claims import start_collection
 from protocol.contracts.teller.records import ID as TELLER_ID
 from protocol.contracts.treasury import cut_off
-from protocol.contracts.treasury.value_dates import DATED_ITEMS, DatedItem
+from protocol.contracts.treasury.value_dates import DATED_ITEMS, DatedItem, note_refused
 from protocol.vm.context import Context, fail
 from protocol.vm.view import View
 
@@ -146,12 +146,13 @@ def credit_member(
     note_payment_in(view, ctx.environment, row.account)
     ctx.emit(Received(movement.item, member, asset, amount))
     moves: list[Move] = []
+    day = movement.value_day or movement.day
 
     def allocate() -> None:
-        day = movement.value_day or movement.day
         moves.extend(allocation.allocate(ctx, row.account, asset, amount, parts, day, movement.loan_day))
 
-    ctx.attempt(ALLOCATION_GAS_MAX, allocate)
+    if ctx.attempt(ALLOCATION_GAS_MAX, allocate) is not None:
+        note_refused(ctx, asset, amount, day, member)
     return Placed(member, tuple(moves))
 
 

@@ -11,22 +11,22 @@ from protocol.contracts.ledger.liens import get_lien
 from protocol.contracts.lending.autopay import has_autopay
 from protocol.contracts.lending.book import Book
 from protocol.contracts.lending.debts import find_current_account, is_lien_granted, release_proceeds
-from protocol.contracts.lending.events import GaveBack, SetOff
+from protocol.contracts.lending.events import SetOff
 from protocol.contracts.lending.history import pay_as_of
 from protocol.contracts.lending.overpayments import OVERPAYMENTS
-from protocol.contracts.lending.payments import Source
-from protocol.contracts.lending.posting import add_event, load_book, save_book
+from protocol.contracts.lending.payments import Source, pay_out_advance
+from protocol.contracts.lending.posting import load_book
 from protocol.contracts.lending.product_records import get_product
 from protocol.contracts.lending.records import (
     BY_MEMBER,
     LOANS,
-    EntryKind,
     LoanStatus,
     get_loan,
     get_state,
     visit_by,
 )
 from protocol.contracts.lending.set_off import is_frozen, note_set_off
+from protocol.contracts.lending.taken_holdings import Holding, note_taken
 from protocol.contracts.member_claims import count_claim, count_collectable
 from protocol.contracts.members.records import get_member
 from protocol.contracts.open_book import check_arrived
@@ -107,21 +107,19 @@ def free_advances(ctx: Context, member: int, asset: int, needed: int) -> None:
     for number in (*closed, *running):
         missing = needed - count_collectable(view, owner, asset)
         if missing > 0 and get_state(view, number).advance:
-            refund_advance(ctx, number, missing)
+            holding = Holding(member, asset, ctx.environment.day, True, number)
+            note_taken(ctx, holding, refund_advance(ctx, number, missing))
 
 
-def refund_advance(ctx: Context, number: int, at_most: int) -> None:
-    """Move what a loan holds in advance to its borrower's current account, up to an amount."""
+def refund_advance(ctx: Context, number: int, at_most: int) -> int:
+    """Move what a loan holds in advance to its borrower's current account, up to an amount; returns that."""
     view, loan = ctx.view, get_loan(ctx.view, number)
     book, before = load_book(ctx, number, loan)
     if amount := min(at_most, book.state.advance):
-        account = find_current_account(view, loan.member, book.product.asset)
-        open_account(view, account)
-        book.state.advance -= amount
-        add_event(ctx, number, book.state, EntryKind.REFUNDED, amount, get_member(view, loan.member).account)
+        open_account(view, find_current_account(view, loan.member, book.product.asset))
         with _keeping_visit(ctx, number), view.touching_nobody():
-            save_book(ctx, number, book, before, account, -amount)
-        ctx.emit(GaveBack(number, loan.member, amount))
+            pay_out_advance(ctx, number, book, before, get_member(view, loan.member).account, amount)
+    return amount
 
 
 @contextmanager

@@ -7,6 +7,7 @@ from functools import partial
 from typing import Final, NamedTuple
 
 from protocol.contracts.ledger.chart import PostingCode
+from protocol.contracts.ledger.liens import count_owed
 from protocol.contracts.lending import collection, recoveries
 from protocol.contracts.lending.autopay import has_autopay
 from protocol.contracts.lending.book import Book
@@ -15,22 +16,24 @@ from protocol.contracts.lending.debts import count_recourse, find_current_accoun
 from protocol.contracts.lending.events import SetOff
 from protocol.contracts.lending.history import act_for, pay_as_of
 from protocol.contracts.lending.outside_payments import (
+    STEP_GAS_MAX,
     attempt,
     find_loan_day,
     list_payable,
     note_later_day,
     recover_as_of,
 )
-from protocol.contracts.lending.payments import Source, count_late_tomorrow, get_entry, get_payment
+from protocol.contracts.lending.payments import Source, count_late_tomorrow, walk_posted_since
 from protocol.contracts.lending.posting import load_book
 from protocol.contracts.lending.product_records import get_product
 from protocol.contracts.lending.records import ID, LoanStatus, get_loan, get_state
 from protocol.contracts.lending.set_off import note_set_off
+from protocol.contracts.lending.taken_holdings import list_taken, return_holding
 from protocol.contracts.loan_debts import DEBTS
 from protocol.contracts.member_claims import count_collectable
 from protocol.contracts.members.records import get_member
 from protocol.contracts.treasury import cut_off
-from protocol.contracts.treasury.value_dates import VALUE_DAYS_MAX
+from protocol.contracts.treasury.value_dates import VALUE_DAYS_MAX, note_refused
 from protocol.vm.context import Context
 from protocol.vm.view import View
 
@@ -48,19 +51,22 @@ class _Missed(NamedTuple):
     loan: int
 
 
-def catch_up(ctx: Context, member: int, asset: int, kept: int, value_day: int) -> None:
+def catch_up(ctx: Context, member: int, asset: int, kept: int, value_day: int, last_night: int) -> None:
     """Make the set-offs that the nights since a value date would have made with money that is posted today.
+
+    What those nights took from savings and advances in its place is given back.
 
     Args:
         kept: the part of the current account that is other money.
+        last_night: the last day whose nightly run could have used the account.
     """
     view, begun, account = ctx.view, ctx.view.gas_used, get_member(ctx.view, member).account
     if count_collectable(view, account, asset) <= kept:
         return
-    missed = _list_missed_claims(ctx, member, asset, value_day)
+    missed = _list_missed_claims(ctx, member, asset, value_day, last_night)
     for number in list_payable(ctx, member, asset, value_day):
         if is_lien_granted(view, number) or has_autopay(view, number):
-            missed += _list_missed_arrears(ctx, number, value_day)
+            missed += _list_missed_arrears(ctx, number, value_day, last_night)
     while missed and (left := count_collectable(view, account, asset) - kept) > 0:
         step = min(missed)
         missed.remove(step)
@@ -71,21 +77,29 @@ def catch_up(ctx: Context, member: int, asset: int, kept: int, value_day: int) -
             attempt(ctx, partial(_collect_claim, ctx, step, left, value_day))
         elif attempt(ctx, partial(_collect_arrears, ctx, step, left)):
             # Later instalments are unpaid again if this has undone the enforcement that paid them.
-            again = [one for one in _list_missed_arrears(ctx, step.loan, value_day) if one >= step]
-            missed = [one for one in missed if (one.rank, one.loan) != (_ARREARS, step.loan)] + again
+            missed = [one for one in missed if (one.rank, one.loan) != (_ARREARS, step.loan)]
+            again = _list_missed_arrears(ctx, step.loan, value_day, last_night)
+            missed += [one for one in again if one >= step]
+    for holding, amount in list_taken(ctx, member, asset, value_day):
+        spare = min(amount, count_collectable(view, account, asset) - kept - count_owed(view, account, asset))
+        if spare <= 0:
+            return
+        is_affordable = view.gas_used - begun <= CATCH_UP_GAS
+        if not is_affordable or ctx.attempt(STEP_GAS_MAX, partial(return_holding, ctx, holding, spare)):
+            note_refused(ctx, asset, spare, holding.day, member)
 
 
-def _list_missed_arrears(ctx: Context, number: int, value_day: int) -> list[_Missed]:
+def _list_missed_arrears(ctx: Context, number: int, value_day: int, last_night: int) -> list[_Missed]:
     """List the days, from a value date on, for which a mandate or a set-off would have paid instalments."""
     book, _ = load_book(ctx.enter(ID), number, get_loan(ctx.view, number))
-    first, today, days = find_loan_day(ctx, number, value_day), ctx.environment.day, []
+    first, days = find_loan_day(ctx, number, value_day), []
     is_ordered = has_autopay(ctx.view, number)
     for n in reversed(range(book.state.due_n)):
         row = book.row(n)
         if 0 < row.paid_day <= first:
             break
         day = max(row.due_day if is_ordered else book.find_deadline(row.due_day).last_day, first)
-        if day < (row.paid_day if row.is_paid else today + is_ordered):
+        if day < last_night + is_ordered and (day < row.paid_day or not row.is_paid):
             days.append(day)
     return [_Missed(day, _ARREARS, number) for day in dict.fromkeys(days)]
 
@@ -105,7 +119,9 @@ def _report_set_off(ctx: Context, number: int, amount: int) -> None:
         ctx.emit(SetOff(number, loan.member, amount))
 
 
-def _list_missed_claims(ctx: Context, member: int, asset: int, value_day: int) -> list[_Missed]:
+def _list_missed_claims(
+    ctx: Context, member: int, asset: int, value_day: int, last_night: int
+) -> list[_Missed]:
     """List a member's charged-off claims, and the debts to guarantors once the money has cleared."""
     view, today, found = ctx.view, ctx.environment.day, []
     for key, debt in DEBTS.scan(view, member):
@@ -117,7 +133,7 @@ def _list_missed_claims(ctx: Context, member: int, asset: int, value_day: int) -
             found.append(_Missed(first, _CLAIM, number))
         if count_recourse(view, number):
             found.append(_Missed(max(first, value_day + CLEARING_DAYS - 1), _GUARANTORS, number))
-    return [one for one in found if one.day < today]
+    return [one for one in found if one.day < last_night]
 
 
 def _collect_claim(ctx: Context, step: _Missed, at_most: int, value_day: int) -> None:
@@ -147,11 +163,5 @@ def _repay_guarantors(ctx: Context, number: int, at_most: int, day: int) -> int:
 
 def _sum_called_since(view: View, number: int, day: int) -> int:
     """Return what guarantors have paid on a loan from a day on."""
-    called = 0
-    for event in range(get_state(view, number).events, 0, -1):
-        entry, payment = get_entry(view, number, event), get_payment(view, number, event)
-        if (entry.day if payment is None else payment.posted) < day:
-            break
-        if payment is not None and payment.source == Source.GUARANTORS and not entry.is_reversed:
-            called += entry.amount
-    return called
+    payments = walk_posted_since(view, number, get_state(view, number).events, day)
+    return sum([entry.amount for _, entry, source in payments if source == Source.GUARANTORS])

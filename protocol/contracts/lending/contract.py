@@ -21,6 +21,7 @@ from protocol.contracts.lending import (
     decisions,
     deductions,
     events,
+    guarantee_calls,
     outage_waiver,
     outages,
     overrides,
@@ -33,6 +34,7 @@ from protocol.contracts.lending import (
     rescheduling,
     set_off,
     take_over,
+    taken_holdings,
     write_off,
     year_end,
     year_positions,
@@ -303,5 +305,7 @@ VERSION_4: Final = dataclasses.replace(
         cover.MISSING_COVER,
         recoveries.OWN_RECOVERIES,
         deductions.DEDUCTIONS,
+        guarantee_calls.GUARANTEE_CALLS,
+        taken_holdings.TAKEN_HOLDINGS,
     ),
 )

@@ -11,6 +11,7 @@ from typing import Annotated, Final
 from protocol.contracts.lending.book import Book
 from protocol.contracts.lending.clearing import count_secured, list_uncleared
 from protocol.contracts.lending.debts import count_recourse, note_debt
+from protocol.contracts.lending.guarantee_calls import count_lockable
 from protocol.contracts.lending.own_savings import adjust_lock, count_unlocked, count_used_up, locks_savings
 from protocol.contracts.lending.product_records import Product
 from protocol.contracts.lending.records import ID, Loan, LoanStatus
@@ -29,7 +30,7 @@ from protocol.contracts.security.records import (
 )
 from protocol.contracts.security.rules import SecurityRules
 from protocol.contracts.treasury.value_dates import VALUE_DAYS_MAX
-from protocol.money import Rounding, mul_div
+from protocol.money import Rounding, mul_div, split_by_weight
 from protocol.vm.context import Context
 from protocol.vm.keys import uint_key
 from protocol.vm.records import Inline, Record, replace
@@ -105,13 +106,15 @@ def fit(
     secured, is_short = count_secured(principal, uncleared), MISSING_COVER.peek(view, key) is not None
     if loan.status != LoanStatus.RECOVERED:
         adjust_lock(ctx, number, loan, product, secured)
+        wanted = []
         for guarantor, guarantee in list_guarantees(view, number):
             if guarantee.is_active:
                 lacking = _count_lacking(
                     guarantee, keep_guarantee(view, number, guarantor, guarantee), loan, secured
                 )
                 if lacking and (may_grow or is_short):
-                    lock_again(ctx, number, guarantor, guarantee, lacking)
+                    wanted.append((guarantor, guarantee, lacking))
+        _lock_again(ctx, number, wanted)
         security.shrink(
             ctx, number, secured, loan.principal, count_used_up(view, number, loan, product, secured)
         )
@@ -121,6 +124,14 @@ def fit(
         _note_ended(ctx, number, loan, case)
         if not uncleared:
             _release(ctx, number, loan)
+
+
+def _lock_again(ctx: Context, number: int, wanted: list[tuple[int, Guarantee, int]]) -> None:
+    """Lock what guarantees lack, or each one's part of what calls have left of them."""
+    weights = tuple([lacking for _, _, lacking in wanted])
+    if wanted and (amount := min(sum(weights), count_lockable(ctx.view, number))):
+        for (guarantor, guarantee, _), part in zip(wanted, split_by_weight(amount, weights), strict=True):
+            lock_again(ctx, number, guarantor, guarantee, part)
 
 
 def keep_guarantee(view: View, number: int, guarantor: int, guarantee: Guarantee) -> Guarantee:
@@ -153,6 +164,7 @@ def count_missing(
         )
         if now is not None and now.is_active:
             lacking += _count_lacking(now, kept.guarantee, loan, principal)
+    lacking = min(lacking, count_lockable(view, number))
     uncovered = case.required - compute_cover(view, number, case, today, rules) - count_recourse(view, number)
     return min(max(lacking, uncovered) + count_unlocked(view, number, loan, product, principal), principal)
 

@@ -25,6 +25,7 @@ from protocol.contracts.lending.debts import (
     OldClaims,
     count_recourse,
     find_current_account,
+    has_recourse,
     list_recourse,
     note_debt,
     update_lien,
@@ -34,6 +35,7 @@ from protocol.contracts.lending.outside_payments import list_running_loans
 from protocol.contracts.lending.product_records import get_product
 from protocol.contracts.lending.records import LOANS, LoanStatus, get_loan, visit_by
 from protocol.contracts.lending.set_off import is_frozen, note_set_off, take_from_savings
+from protocol.contracts.lending.taken_holdings import note_savings_taken
 from protocol.contracts.loan_debts import DEBTS, RECOURSE
 from protocol.contracts.member_claims import (
     ALLOWANCE_BANDS,
@@ -85,7 +87,9 @@ def _collect_reversed(ctx: Context, owner: Address, asset: int) -> None:
             check_arrived(view, member)
             free_advances(ctx, member, asset, count_claim(view, owner, asset))
             taken += repay_claim(ctx, owner, asset, AMOUNT_MAX)
-            taken += take_from_savings(ctx, member, count_claim(view, owner, asset), claim_key(owner, asset))
+            saved = take_from_savings(ctx, member, count_claim(view, owner, asset), claim_key(owner, asset))
+            note_savings_taken(ctx, member, asset, saved)
+            taken += saved
         follow_claim(ctx, owner, asset)
         days = [debtor.since + age for age, _ in ALLOWANCE_BANDS if debtor.since + age > today]
         if count_claim(view, owner, asset):
@@ -151,8 +155,7 @@ def review_old_debts(ctx: Context) -> bool:
     for key, loan in rows:
         (number,) = LOANS.parts(key)
         debt_key = DEBTS.key(loan.member, number)
-        is_noted = RECOURSE.peek(view, RECOURSE.key(loan.product, number)) is not None
-        if loan.status == LoanStatus.ACTIVE and not is_noted:
+        if loan.status == LoanStatus.ACTIVE and not has_recourse(view, loan.product, number):
             old = DEBTS.get(view, debt_key)
             note_debt(ctx, number, loan, get_product(view, loan.product).asset, old.amount if old else 0)
         if (debt := DEBTS.get(view, debt_key)) is not None:

@@ -25,9 +25,9 @@ def is_pause_over(ctx: Context, member: int) -> bool:
     )
 
 
-def was_free_on(ctx: Context, member: int, day: int) -> bool:
-    """Return whether a member's estate is frozen, but was not yet on a day. It counts no gas."""
-    return any(not one.last_day and day < one.first_day for one in list_frozen_periods(ctx.view, member))
+def find_freeze_day(ctx: Context, member: int) -> int:
+    """Return the day since which a member's estate is frozen, or 0. It counts no gas."""
+    return next((one.first_day for one in list_frozen_periods(ctx.view, member) if not one.last_day), 0)
 
 
 @contextmanager

@@ -13,9 +13,11 @@ from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.lending import checkpoints, cover, year_end
 from protocol.contracts.lending.book import Book
 from protocol.contracts.lending.checkpoints import CHECKPOINT_EVENTS, Position
+from protocol.contracts.lending.clearing import CLEARING_DAYS
 from protocol.contracts.lending.early_payments import Excess, put_excess
 from protocol.contracts.lending.errors import LendingError
 from protocol.contracts.lending.events import Backdated, Repaid
+from protocol.contracts.lending.guarantee_calls import CallRevision
 from protocol.contracts.lending.job_start import start_daily_job
 from protocol.contracts.lending.payments import (
     FROM_OUTSIDE,
@@ -167,6 +169,7 @@ class Revision:
         self._history, self._start, self._position = history, start, position
         self._spare: list[Spare] = []
         self._enforceable: dict[int, bool] = {}
+        self._calls = CallRevision(ctx.view, history.number)
         settle_total(ctx, history.loan.product, history.product)
         catch_up_year(ctx, history.number, history.loan, history.stored)
         self._year_ends = []
@@ -233,6 +236,9 @@ class Revision:
             )
         if step.position > self._position:
             amount = min(amount, self._count_needed(book, step))
+            if step.payment is not None and step.payment.source == Source.GUARANTORS:
+                has_cleared = self._position.day + CLEARING_DAYS <= step.entry.day
+                amount = self._calls.revise(event, book, step.entry.amount, amount, has_cleared=has_cleared)
         payment = replay.repeat(step, amount)
         if payment is not None and payment != step.payment:
             PAYMENTS.put(ctx.view, PAYMENTS.key(number, event), payment)

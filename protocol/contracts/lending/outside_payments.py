@@ -22,8 +22,7 @@ from protocol.contracts.lending.history import act_for, pay_as_of
 from protocol.contracts.lending.payments import (
     Source,
     count_due_soon,
-    get_entry,
-    get_payment,
+    walk_posted_since,
 )
 from protocol.contracts.lending.posting import load_book
 from protocol.contracts.lending.product_records import get_product
@@ -35,7 +34,13 @@ from protocol.contracts.member_claims import count_collectable
 from protocol.contracts.members.records import find_by_account, get_member
 from protocol.contracts.shares.queue import STAYING
 from protocol.contracts.treasury import cut_off
-from protocol.contracts.treasury.value_dates import VALUE_DAYS_MAX, MovedDate, Reason, note_moved
+from protocol.contracts.treasury.value_dates import (
+    VALUE_DAYS_MAX,
+    MovedDate,
+    Reason,
+    note_moved,
+    note_refused,
+)
 from protocol.params import AMOUNT_MAX
 from protocol.types import Address
 from protocol.vm.context import Context
@@ -135,11 +140,14 @@ def _recover(ctx: Context, account: Address, number: int, at_most: int) -> int:
 def _pay_dated(ctx: Context, number: int, at_most: int, value_day: int, is_only_due: bool) -> tuple[int, int]:
     """Pay from the earliest day that the loan's history allows, and report it if that is a later one."""
     view, today, loan = ctx.view, ctx.environment.day, loans.get_loan(ctx.view, number)
-    written = loans.get_state(view, number).as_of
+    written, asset = loans.get_state(view, number).as_of, get_product(view, loan.product).asset
     if loan.status == loans.LoanStatus.CHARGED_OFF:
         day = max(value_day, today - VALUE_DAYS_MAX, written)
         amount = attempt(ctx, partial(recover_as_of, ctx, number, at_most, day)) or 0
         note_later_day(ctx, number, loan, amount, value_day, day)
+        if not amount:
+            refused = min(at_most, recoveries.get_claim(view, number).left)
+            note_refused(ctx, asset, refused, value_day, loan.member, number)
         return amount, 0
     count: Callable[[Book], int] = count_due_soon if is_only_due else Book.count_payoff
     source, first = (
@@ -155,6 +163,7 @@ def _pay_dated(ctx: Context, number: int, at_most: int, value_day: int, is_only_
             )
             note_later_day(ctx, number, loan, paid[0] or at_most * was_owed, value_day, day)
             return paid
+    note_refused(ctx, asset, at_most, value_day, loan.member, number)
     return 0, 0
 
 
@@ -278,12 +287,8 @@ def _list_paid_since(view: View, member: int, asset: int, since: CreditDays) -> 
             _, day, creditor = OWN_RECOVERIES.parts(key)
             if own.posted >= since.posted:
                 found.append(_Paid(day, number, creditor, 0, own.amount))
-        for event in range(stored.state.events, 0, -1):
-            entry, payment = get_entry(view, number, event), get_payment(view, number, event)
-            if (entry.day if payment is None else payment.posted) < since.posted:
-                break
-            is_own = payment is not None and payment.source in _FROM_CURRENT_ACCOUNT and entry.payer in payers
-            if is_own and entry.day >= since.value_day and not entry.is_reversed:
+        for event, entry, source in walk_posted_since(view, number, stored.state.events, since.posted):
+            if source in _FROM_CURRENT_ACCOUNT and entry.payer in payers and entry.day >= since.value_day:
                 found.append(_Paid(entry.day, number, THE_COOP, event, entry.amount))
     return sorted(found, reverse=True)
 

@@ -3,17 +3,19 @@
 *Source*: docs/internals/loan-history.md#replay.
 """
 
+from collections.abc import Iterator
 from typing import Annotated, Final
 
-from protocol.contracts.ledger.accounts import Side
+from protocol.contracts.ledger.accounts import Side, account_key
 from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.lending import checkpoints, clearing
 from protocol.contracts.lending.book import Book
 from protocol.contracts.lending.checkpoints import CHECKPOINT_EVENTS, Position
 from protocol.contracts.lending.early_payments import Excess, put_excess
+from protocol.contracts.lending.events import GaveBack
 from protocol.contracts.lending.own_savings import LockedPart, Parts
-from protocol.contracts.lending.posting import add_event
-from protocol.contracts.lending.records import ADDRESS_OF, EVENTS, ID, Entry, EntryKind
+from protocol.contracts.lending.posting import add_event, save_book
+from protocol.contracts.lending.records import ADDRESS_OF, EVENTS, ID, Entry, EntryKind, State
 from protocol.contracts.members.records import get_member
 from protocol.types import Address
 from protocol.vm.context import Context
@@ -68,6 +70,16 @@ def get_entry(view: View, number: int, event: int) -> Entry:
     entry = EVENTS.get(view, EVENTS.key(number, event))
     assert entry is not None, "events have no gaps"
     return entry
+
+
+def walk_posted_since(view: View, number: int, events: int, day: int) -> Iterator[tuple[int, Entry, int]]:
+    """Yield the event, entry and source of each payment that was posted from a day on, the newest first."""
+    for event in range(events, 0, -1):
+        entry, payment = get_entry(view, number, event), get_payment(view, number, event)
+        if (entry.day if payment is None else payment.posted) < day:
+            return
+        if payment is not None and not entry.is_reversed:
+            yield event, entry, payment.source
 
 
 def reduce_entry(view: View, number: int, event: int, entry: Entry, amount: int) -> None:
@@ -144,7 +156,7 @@ def pay_today(
             checkpoints.store(ctx, number, book, Position(today, False, event), event)
         note_clearing(ctx, number, book, event, amount, payer, source)
         payment = Payment(
-            source, today, savings=_list_seized(view, amount) if source == Source.SAVINGS else ()
+            source, today, savings=list_seized(view, amount) if source == Source.SAVINGS else ()
         )
         PAYMENTS.put(view, PAYMENTS.key(number, event), pay_and_split(book, amount, excess, payment))
     else:
@@ -153,6 +165,16 @@ def pay_today(
     add_event(ctx, number, book.state, kind, amount, payer)
     put_excess(view, book.product, number, event, excess)
     return event
+
+
+def pay_out_advance(
+    ctx: Context, number: int, book: Book, before: State, owner: Address, amount: int
+) -> None:
+    """Refund a part of the advance in today's book to the borrower's current account, and save the book."""
+    book.state.advance -= amount
+    add_event(ctx, number, book.state, EntryKind.REFUNDED, amount, owner)
+    save_book(ctx, number, book, before, account_key(owner, Chart.FREE_BALANCE, book.product.asset), -amount)
+    ctx.emit(GaveBack(number, book.loan.member, amount))
 
 
 def note_clearing(
@@ -174,14 +196,15 @@ def note_clearing(
     clearing.note_payment(ctx, number, event, payment)
 
 
-def _list_seized(view: View, amount: int) -> Parts:
+def list_seized(view: View, amount: int) -> Parts:
     """List the savings accounts from which this call's newest set-offs took an amount, the last first."""
     taken: dict[int, int] = {}
+    codes = (PostingCode.LOAN_SET_OFF, PostingCode.CLAIM_REPAID)
     for row in reversed(view.journal):
         if amount <= 0:
             break
         posting = row.decode()
-        if posting.side == Side.DEBIT and posting.code == PostingCode.LOAN_SET_OFF:
+        if posting.side == Side.DEBIT and posting.code in codes:
             amount -= posting.amount
             if int.from_bytes(row.account[20:22], "big") in (Chart.SAVINGS, Chart.TERM_DEPOSITS):
                 account = int.from_bytes(row.account[26:], "big")

@@ -12,6 +12,7 @@ from protocol.contracts.lending import checkpoints, cover
 from protocol.contracts.lending.clearing import BY_CLEARING_DAY, UNCLEARED_PAYMENTS
 from protocol.contracts.lending.cover import BY_END, ENDED_LOANS, KEPT_DAYS, KEPT_GUARANTEES
 from protocol.contracts.lending.events import PutOff
+from protocol.contracts.lending.guarantee_calls import GUARANTEE_CALLS
 from protocol.contracts.lending.product_records import get_product
 from protocol.contracts.lending.records import LoanStatus, get_loan, get_state, put_state
 from protocol.contracts.lending.rules import LendingRules
@@ -66,6 +67,8 @@ def _forget(ctx: Context, member: int, number: int) -> None:
     ENDED_LOANS.delete(view, key)
     for kept_key, _ in list(KEPT_GUARANTEES.scan(view, number)):
         KEPT_GUARANTEES.delete(view, kept_key)
+    for call_key, _ in list(GUARANTEE_CALLS.scan(view, number)):
+        GUARANTEE_CALLS.delete(view, call_key)
     if ended is not None and (ended.was_secured or checkpoints.list_checkpoints(view, number)):
         state = get_state(view, number)
         put_state(view, number, get_loan(view, number).product, replace(state, sealed=state.events))

@@ -22,6 +22,7 @@ from protocol.contracts.savings.back_value import back_value
 from protocol.contracts.savings.methods import take_in
 from protocol.contracts.security.records import list_collateral, list_guarantees, put_guarantee
 from protocol.contracts.treasury import cut_off
+from protocol.contracts.treasury.value_dates import note_refused
 from protocol.money import split_by_weight
 from protocol.vm.context import Context
 from protocol.vm.records import replace
@@ -130,7 +131,7 @@ def _credit(
     ctx: Context, number: int, spare: Spare, member: int, savings: int, amount: int, code: int
 ) -> None:
     """Pay into a savings account with the lost interest, or into the current account if that refuses."""
-    view, day = ctx.view, spare.step.entry.day
+    view, day, asset = ctx.view, spare.step.entry.day, int.from_bytes(spare.account[22:26], "big")
 
     def pay(target: bytes) -> None:
         with cut_off.dated(ctx, day, code):
@@ -141,8 +142,8 @@ def _credit(
         back_value(ctx, savings, amount, day)
 
     if amount and (not savings or ctx.attempt(DEPOSIT_GAS, deposit) is not None):
-        current = account_key(
-            get_member(view, member).account, Chart.FREE_BALANCE, int.from_bytes(spare.account[22:26], "big")
-        )
+        current = account_key(get_member(view, member).account, Chart.FREE_BALANCE, asset)
         open_account(view, current)
         pay(current)
+        if savings:
+            note_refused(ctx, asset, amount, day, member)

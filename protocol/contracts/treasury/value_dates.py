@@ -68,6 +68,7 @@ class Reason(Choice):
     INTEREST_LIMIT: Final = 4
     YEAR_CLOSED: Final = 5
     LATER_CLAIM: Final = 6
+    REFUSED: Final = 7
 
 
 class MovedDate(Record):
@@ -112,6 +113,11 @@ def note_moved(ctx: Context, moved: MovedDate) -> None:
         MOVED_DATES.put(ctx.view, MOVED_DATES.key(ctx.environment.day, number), moved)
         days = (moved.value_day, moved.effective_day)
         ctx.emit(DateMoved(moved.asset, moved.amount, *days, moved.reason, moved.member, moved.loan))
+
+
+def note_refused(ctx: Context, asset: int, amount: int, value_day: int, member: int, loan: int = 0) -> None:
+    """Report late money that stays in a member's current account, because its target refuses it today."""
+    note_moved(ctx, MovedDate(asset, amount, value_day, ctx.environment.day, Reason.REFUSED, member, loan))
 
 
 def find_earliest_day(ctx: Context, day: int, began: int) -> tuple[int, int]:

@@ -218,11 +218,6 @@ class Office:
     def go_to(self, day):
         go_to(self.coop, day)
 
-    def deduct(self, payment):
-        """Have the employer report that it has deducted a payment from Ada's pay today."""
-        payroll.make_deduction_list(self.coop)
-        payroll.remit(self.coop, [(self.coop.ada, payment.amount)])
-
     def enter(self, payment):
         """Record a payment today, with its own day as the value date."""
         coop, amount = self.coop, payment.amount

@@ -4,21 +4,24 @@ A replay corrects a loan's arithmetic and takes no decision again, so three situ
 recognised by what happened in the two histories, and the run counts them.
 """
 
-from collections import defaultdict
+from collections import Counter, defaultdict
 from functools import partial
 
 from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.lending.payments import PAYMENTS, Source, get_entry
 from protocol.contracts.lending.records import EntryKind
+from protocol.contracts.savings.history import read_movements
 from tests.histories.properties.office import CHANNELS, YEAR_END, Office, Payment
 from tests.histories.world import Finding
 from tests.protocol.contracts.bank.banked import total
+from tests.protocol.contracts.bank.payroll_coop import make_deduction_list, remit
 from tests.protocol.contracts.loan_coop import day_of
 
 LAST_PAYMENT, LAST_DAY = YEAR_END + 15, YEAR_END + 55
 LIEN = "the lien of the day of posting decided whether money went into savings or shares"
 CALL = "security would have been called on another day"
 SET_OFF = "other money took the place of the reversed payment on another day"
+OTHER_MONEY = (Source.OUTSIDE, Source.OUTSIDE_FOR_DUE, Source.SET_OFF)
 AFTER_A_CALL = (
     "savings before tax",
     "guarantor's loss",
@@ -47,35 +50,33 @@ def draw_payments(random, first_day, count=5):
 
 
 class Twin(Office):
-    """One history, which remembers what the three situations are recognised by."""
+    """One history, which remembers what the three situations are recognised by.
 
-    def __init__(self, terms, folder=None):
+    Args:
+        right: the history without lateness, whose deduction lists this one follows.
+    """
+
+    def __init__(self, terms, folder=None, right=None):
         super().__init__(terms, folder)
-        self.liens, self.has_other_money, self.calls_for_guarantor = {}, False, 0
-        self.is_guarantee_used_up = False
-        self._is_set_off_a_call = "set_off" in terms[0]
+        self.liens, self.listed, self.reversed_days, self.has_other_money = {}, {}, range(0), False
+        self._right, self._is_set_off_a_call = right, "set_off" in terms[0]
 
     def play(self, payments, extra, lag=0, reversed_after=None):
         """Enter the payments some days late. The extra one is never made, or is reversed after some days.
 
-        An employer reports its deduction on the pay day, whatever becomes of its money. The bookkeeper posts
-        the earlier payments before she makes its list.
+        An employer reports its deduction on the pay day, whatever becomes of its money.
         """
         steps = defaultdict(list)
-        deducted = [one for one in (*payments, extra) if one.channel == "payroll"]
-        self.has_payroll = bool(deducted)
         for payment in sorted(payments):
-            day = min([payment.day + lag, *[one.day for one in deducted if one.day > payment.day]])
-            steps[day].append(partial(self.enter, payment))
-        for payment in deducted:
-            earlier = [one for one in steps[payment.day] if one.args != (payment,)]
-            steps[payment.day].insert(len(earlier), partial(self.deduct, payment))
+            steps[payment.day + lag].append(partial(self.enter, payment))
+        for payment in [one for one in (*payments, extra) if one.channel == "payroll"]:
+            earlier = [one for one in sorted(payments) if one.day < payment.day]
+            steps[payment.day].insert(0, partial(self._list_and_deduct, payment, earlier))
         if reversed_after is not None:
             # A receipt can be reversed for only seven days.
             after = min(reversed_after, 7) if extra.channel == "counter" else reversed_after
             steps[extra.day].append(partial(self.enter, extra))
             steps[extra.day + after].append(partial(self.reverse, extra))
-        # Looking every 20 days tells a call from the review that follows it after 30.
         for day in sorted({*steps, *range(LAST_DAY, self.first_day, -20)}):
             self.go_to(day)
             self.check_recourse()
@@ -84,14 +85,15 @@ class Twin(Office):
                 self.check_recourse()
         return self
 
-    def go_to(self, day):
-        """Let the days pass, and notice if Ada's savings are taken for Bo, which is no event of the loan."""
-        saved, events = self._sum_savings(), len(self._list_called())
-        super().go_to(day)
-        self.calls_for_guarantor += self._sum_savings() < saved and len(self._list_called()) == events
-        self.is_guarantee_used_up |= bool(
-            self.guarantors_loss and self.state.due and not self._count_locked()
-        )
+    def _list_and_deduct(self, payment, earlier):
+        """Post the earlier payments first only if the list would otherwise send the money elsewhere."""
+        listed = make_deduction_list(self.coop.fork() if self._right else self.coop)
+        self.listed[payment] = min(sum(listed.get(self.coop.number[self.coop.ada], ())), payment.amount)
+        if self._right:
+            for one in earlier if self.listed != self._right.listed else ():
+                self.enter(one)
+            make_deduction_list(self.coop)
+        remit(self.coop, [(self.coop.ada, payment.amount)])
 
     def _count_locked(self):
         return self.coop.ask("savings", "account", self.pledged).locked
@@ -101,6 +103,8 @@ class Twin(Office):
         return savings.balance + savings.interest + total(self.coop, Chart.TAX_PAYABLE)
 
     def enter(self, payment):
+        if payment in self._entries:
+            return
         lien, before = self.lien.held, self._sum_saved()
         super().enter(payment)
         if payment.target in ("SAVINGS", "SHARES"):
@@ -117,6 +121,7 @@ class Twin(Office):
         # Other money is set off tonight, has covered a set-off's reversal, or would have repaid the loan.
         has_covered = had_money and any(day >= payment.day for day in self._list_set_offs())
         is_wanted = self.state.due or (was_repaid and self.state.payoff)
+        self.reversed_days = range(payment.day, self.coop.today + 1)
         self.has_other_money = bool(has_covered or (self.current and is_wanted))
 
     def _list_paid_by(self, source):
@@ -129,17 +134,24 @@ class Twin(Office):
     def _list_set_offs(self):
         return [entry.day for entry in self._list_paid_by(Source.SET_OFF)]
 
-    def _list_called(self):
-        """List the days on which collection took security, or an advance. Ada never asks for a refund."""
-        kinds = (EntryKind.TAKEN_FROM_SECURITY, EntryKind.REFUNDED)
-        return [one.day for one in self.list_events() if one.kind in kinds]
+    def read_takings(self):
+        """Return what left Ada's current account, savings and advance or Bo's savings, by day and source.
 
-    def list_calls(self):
-        """Without the right of set-off, the current account too is called only when the loan is enforced."""
-        return {*self._list_called(), *(self._list_set_offs() if self._is_set_off_a_call else ())}
-
-    def sum_called(self):
-        return sum(one.amount for one in self.list_events() if one.kind == EntryKind.TAKEN_FROM_SECURITY)
+        Ada asks for no refund and makes no withdrawal, so only collection takes from the last three.
+        """
+        takings = Counter()
+        for source in (*OTHER_MONEY, Source.CURRENT_ACCOUNT, Source.GUARANTORS):
+            # Without the right of set-off, the current account is called when the loan is enforced.
+            is_call = source not in OTHER_MONEY or (source == Source.SET_OFF and self._is_set_off_a_call)
+            for entry in self._list_paid_by(source):
+                takings[entry.day, is_call, source] += entry.amount
+        for entry in self.list_events():
+            takings[entry.day, True, "advance"] += entry.amount * (entry.kind == EntryKind.REFUNDED)
+        for entry in self._list_paid_by(Source.TRANSFER):  # A late payment has given the advance back.
+            takings[entry.day, True, "advance"] -= entry.amount
+        for day, movement in read_movements(self.view, self.savings, self.first_day).items():
+            takings[day, True, "savings"] += max(-movement.amount, 0)
+        return takings
 
     def sum_called_savings(self):
         return sum(entry.amount for entry in self._list_paid_by(Source.SAVINGS))
@@ -186,22 +198,31 @@ def compare(right, other, finding, with_year):
         return None
     if any(other.liens[payment] != held for payment, held in right.liens.items()):
         return LIEN
-    if (right.list_calls(), right.calls_for_guarantor) != (other.list_calls(), other.calls_for_guarantor):
+    day, missed = _find_parting(right, other, slack + unreached)
+    if any(is_call and amount > 0 for (is_call, _), amount in missed.items()):
         return CALL
-    if right.is_guarantee_used_up and right.sum_called() < other.sum_called():
-        return CALL  # The late payment had not yet freed a part of the guarantee, so the call took more.
-    if right.has_payroll and right.sum_called() > other.sum_called():
-        return CALL  # It left out all that the employer owed, and a replay lets no call grow.
-    if other.has_other_money:
+    if other.has_other_money and day in other.reversed_days and not any(is_call for is_call, _ in missed):
         return SET_OFF
     raise Finding(finding, differences)
+
+
+def _find_parting(right, other, slack):
+    """Return the first day on which two histories took different amounts, and what the second did not take.
+
+    Only that day can excuse them. A call that took too much is no excuse, since a replay must give it back.
+    """
+    missed = right.read_takings()
+    missed.subtract(other.read_takings())
+    missed = {key: amount for key, amount in missed.items() if abs(amount) > slack}
+    first = min((day for day, *_ in missed), default=None)
+    return first, {key[1:]: amount for key, amount in missed.items() if key[0] == first}
 
 
 def check_twins(random, terms):
     """Play a history and its two twins; returns the situations for which a twin was left out."""
     *payments, bounced = draw_payments(random, terms[2])
     right = Twin(terms).play(payments, bounced)
-    late = Twin(terms).play(payments, bounced, lag=random.choice((2, 7, 30)))
+    late = Twin(terms, right=right).play(payments, bounced, lag=random.choice((2, 7, 30)))
     undone = Twin(terms).play(payments, bounced, reversed_after=random.choice((0, 3, 12)))
     left_out = (
         compare(right, late, "posting later changes a position or the open year", with_year=True),

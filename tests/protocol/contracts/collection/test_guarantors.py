@@ -137,6 +137,29 @@ def test_savings_that_have_become_free_repay_the_guarantor_after_30_days():
     assert (saved(coop, own).balance, balance(coop, bo)) == (8_500_00, 31_500_00 - 4 * 833_33)
 
 
+@pytest.mark.parametrize("holding", ["savings", "advance"])
+@pytest.mark.parametrize("posted", ["2026-11-05", "2026-11-25"])
+def test_what_was_taken_for_a_guarantor_goes_back_if_the_money_was_already_at_the_bank(holding, posted):
+    coop, ada, bo, cy = sacco()
+    own = save(coop, ada, 40_000_00)
+    other = borrow(coop, cy, 40_000_00, 48, guarantees=[(ada, own, 40_000_00)])
+    second = borrow(coop, ada, 60_000_00, 1, loan_product(coop, every="12 months", instalments=[1, 1]))
+    repay(coop, cy, other, 6_000_00)
+    guarantee(coop)
+    go_to(coop, "2026-10-19")
+    if holding == "savings":
+        repay(coop, cy, other, state(coop, other).payoff)
+    else:
+        post(coop, 20_000_00, "LOAN", second)
+    go_to(coop, posted)
+    post(coop, 30_000_00, "MEMBER", coop.number[ada], "2026-11-05")
+    go_to(coop, "2026-11-26")
+    owed = 31_500_00 - 4 * 833_33
+    assert (balance(coop, bo), balance(coop, ada)) == (owed, 30_000_00 - owed)
+    assert saved(coop, own).balance == 40_000_00 - 4 * 833_33
+    assert state(coop, second).advance == (20_000_00 if holding == "advance" else 0)
+
+
 def test_the_exit_settlement_repays_the_guarantor():
     coop, ada, bo = defaulted()
     coop.do(ada, c("members.exit", ada))

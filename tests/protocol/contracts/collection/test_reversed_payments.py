@@ -48,6 +48,16 @@ def test_a_claim_refers_an_application_and_reaches_savings_after_30_days():
     assert not list(DEBTORS_JOB.scan(View(coop.state)))
 
 
+def test_savings_that_repaid_a_claim_go_back_as_far_as_late_money_had_repaid_it():
+    coop, ada, *_ = sacco()
+    account = save(coop, ada, 40_000_00)
+    owe(coop)
+    go_to(coop, "2026-07-20")
+    post(coop, 12_000_00, "MEMBER", coop.number[ada], "2026-07-10")
+    post(coop, 20_000_00, "MEMBER", coop.number[ada], "2026-07-11")
+    assert (saved(coop, account).balance, balance(coop, ada), total(coop, 1630)) == (40_000_00, 2_000_00, 0)
+
+
 def test_the_allowance_follows_the_age_and_the_amount_of_a_claim():
     coop, ada, *_ = sacco()
     owe(coop)

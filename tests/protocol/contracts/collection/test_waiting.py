@@ -2,16 +2,18 @@
 
 import pytest
 
+from protocol.contracts.bank import movements
 from protocol.contracts.ledger.accounts import account_key
 from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.lending.collection import BANK_WAIT_DAYS_MAX
 from protocol.contracts.lending.outages import ESTATE_PAUSE_DAYS_MAX
 from protocol.contracts.lending.set_off import is_frozen
 from protocol.contracts.security.records import PAPER, CollateralState, list_collateral
+from protocol.contracts.treasury.value_dates import Reason
 from protocol.vm.view import View
 from tests.protocol.contracts.bank import banked as bank
 from tests.protocol.contracts.bank.banked import total
-from tests.protocol.contracts.bank.late_statements import bounce, post
+from tests.protocol.contracts.bank.late_statements import bounce, moved_dates, post
 from tests.protocol.contracts.collection.defaults import (
     SHORT,
     guarantee,
@@ -63,6 +65,58 @@ def test_money_that_names_no_loan_pays_it_only_if_it_came_before_the_report_of_d
     post(coop, 11_200_00, "MEMBER", coop.number[ada], day)
     assert total(coop, 1110) == principal
     assert is_frozen(View(coop.state), account_key(ada.address, Chart.FREE_BALANCE, 1))
+
+
+@pytest.mark.parametrize(
+    ("has_mandate", "reported", "principal"),
+    [
+        (False, "2026-08-18", 110_000_00),
+        (False, "2026-08-19", 100_000_00),
+        (True, "2026-08-14", 110_000_00),
+        (True, "2026-08-15", 100_000_00),
+    ],
+)
+def test_late_money_makes_only_the_set_offs_from_before_the_report_of_death(has_mandate, reported, principal):
+    coop, ada, *_ = sacco()
+    loan, _ = guarantee(coop, 120_000_00, 12, 120_000_00)
+    if has_mandate:
+        coop.do(ada, c("lending.start_autopay", ada, loan))
+    go_to(coop, reported)
+    report_death(coop, ada)
+    go_to(coop, "2026-09-25")
+    post(coop, 40_000_00, "MEMBER", coop.number[ada], "2026-07-15")
+    assert total(coop, 1110) == principal
+
+
+@pytest.mark.parametrize("kind", ["SAVINGS", "SHARES"])
+@pytest.mark.parametrize("obstacle", ["death", "lien"])
+def test_a_late_deposit_that_stays_in_the_current_account_is_reported(kind, obstacle):
+    coop, ada, *_ = sacco()
+    number = save(coop, ada, 1_000_00) if kind == "SAVINGS" else coop.number[ada]
+    if obstacle == "lien":
+        guarantee(coop)
+    go_to(coop, "2026-07-20")
+    if obstacle == "death":
+        report_death(coop, ada)
+    post(coop, 5_000_00, kind, number, "2026-07-10")
+    assert moved_dates(coop) == [(5_000_00, 10, Reason.REFUSED)]
+
+
+def test_late_money_that_a_loan_cannot_take_from_a_frozen_account_is_reported():
+    coop, ada, *_ = sacco()
+    guarantee(coop)
+    report_death(coop, ada)
+    go_to(coop, "2026-07-20")
+    post(coop, 10_300_00, "MEMBER", coop.number[ada], "2026-07-15")
+    assert (balance(coop, ada), moved_dates(coop)) == (10_300_00, [(10_300_00, 5, Reason.REFUSED)])
+
+
+def test_a_late_deposit_whose_allocation_runs_out_of_gas_is_reported(monkeypatch):
+    coop, ada, *_ = sacco()
+    own = save(coop, ada, 1_000_00)
+    monkeypatch.setattr(movements, "ALLOCATION_GAS_MAX", 100)
+    post(coop, 5_000_00, "SAVINGS", own, "2026-06-12")
+    assert (balance(coop, ada), moved_dates(coop)) == (5_000_00, [(5_000_00, 3, Reason.REFUSED)])
 
 
 def test_an_estate_that_nobody_opens_pays_after_180_days_and_before_the_guarantor():

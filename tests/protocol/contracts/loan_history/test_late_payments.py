@@ -7,6 +7,7 @@ from protocol.contracts.bank.records import Target, TargetKind
 from protocol.contracts.ledger.accounts import account_key
 from protocol.contracts.lending import replay
 from protocol.contracts.lending.checkpoints import CHECKPOINT_EVENTS, CHECKPOINTS
+from protocol.contracts.lending.cover import MISSING_COVER
 from protocol.contracts.lending.records import LOANS_OPEN_MAX
 from protocol.contracts.treasury.value_dates import DATED_ROWS, Reason
 from protocol.vm.view import View
@@ -42,6 +43,29 @@ def test_a_guarantor_gets_back_arrears_that_were_already_at_the_bank(names_loan)
     transfer(coop, 45_070_00, "2026-10-16", "2026-10-23", names_loan)
     assert savings(coop, coop.pledged) == (120_000_00, 80_000_00)
     assert (current(coop), state(coop).due, total(coop, 2040)) == (0, 0, 0)
+
+
+@pytest.mark.parametrize("posted", [None, "2026-10-23"])
+@pytest.mark.parametrize(("day", "left"), [("2026-10-01", 1_000_00), ("2026-10-16", 0)])
+def test_a_guarantor_keeps_what_a_payment_that_had_cleared_before_the_call_has_freed(day, left, posted):
+    """Bo stands for a quarter. On 1 October, penalties and interest take 3,945.00 of the payment."""
+    coop = lend(pledge=30_000_00)
+    transfer(coop, 7_945_00, day, posted)
+    go_to(coop, "2026-10-30")
+    assert savings(coop, coop.pledged) == (left, 0)
+
+
+@pytest.mark.parametrize("history", ["in time", "late", "with a cheque that bounces"])
+def test_a_correction_does_not_lock_again_what_a_call_has_used_of_a_guarantee(history):
+    """Bo stands for half. July's instalment frees 5,000.00, and on 18 November he pays 44,705.00 - 500.00."""
+    coop = lend(pledge=60_000_00)
+    transfer(coop, 11_200_00, "2026-07-15")
+    transfer(coop, 500_00, "2026-11-16", "2026-11-20" if history == "late" else None)
+    if history == "with a cheque that bounces":
+        bounce(coop, transfer(coop, 10_700_00, "2026-12-15"), "2026-12-16")
+    go_to(coop, "2026-12-17")
+    assert savings(coop, coop.pledged) == (60_000_00 - 44_205_00, 55_000_00 - 44_205_00)
+    assert not stored(coop, MISSING_COVER)
 
 
 def test_a_borrowers_savings_go_back_to_savings():

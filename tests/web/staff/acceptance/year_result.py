@@ -33,11 +33,12 @@ PENALTIES = 20_83 + 28_12 + 18_75 + 30_00
 ALLOWANCE_RELEASED = 38_200_00 - 7_321_68
 
 # Savings earn 4 % by act/365 on the 31 days of December. Regular Savings begin with 1,544,661.15 of the
-# sample and 11,585,700 of the added members. They lose 19,528.12 and 12,956.25 to loans 8 and 11 on
-# 3 December, and 20,455 to loan 4 and 3,800 in withdrawals on 6 December.
-#   Regular  (13,130,361.15 x 31 - 32,484.37 x 29 - 24,255 x 26) x 4 % / 365          44,434.906
-#   Holiday  49,500 x 31 x 4 % / 365                                                     168.164
-SAVINGS_INTEREST = 44_434_90 + 168_16
+# sample and 11,585,700 of the added members. Loans 8 and 11 take 19,528.12 and 12,956.25 on 3 December. On
+# 6 December, loan 4 takes 20,455 and members withdraw 3,800. Set-off empties a member's first account first,
+# which is Holiday Savings of 6,600 for loan 8 and of 2,000 for loan 4.
+#   Regular  (13,130,361.15 x 31 - 25,884.37 x 29 - 22,255 x 26) x 4 % / 365          44,461.580
+#   Holiday  (49,500 x 31 - 6,600 x 29 - 2,000 x 26) x 4 % / 365                         141.490
+SAVINGS_INTEREST = 44_461_58 + 141_49
 
 OLD_BOOKS = 131_275_00 + 9_400_00 + 900_000_00 - 96_000_00 - 33_000_00 - 21_760_00
 VOUCHERS = 120_50 - 35_000_00
@@ -53,4 +54,4 @@ RESULT = (
     + VOUCHERS
     + DECEMBER_AT_THE_BANK
 )
-"""670,410.67. The teller owes her shortage, and the approved loan is never accepted, so neither counts."""
+"""670,410.66. The teller owes her shortage, and the approved loan is never accepted, so neither counts."""

@@ -51,6 +51,7 @@ class Domain(Enum):
     GENESIS = "coopd/genesis/1"
     EPOCH = "coopd/epoch/1"
     RESTART = "coopd/restart/1"
+    RESTART_MARK = "coopd/restart_mark/1"
     RATIFICATION = "coopd/ratification/1"
 
     PROPOSAL = "coopd/proposal/1"

@@ -23,7 +23,7 @@ from protocol import codec
 from protocol.addresses import choose_hrp, format_address
 from protocol.chain.block import Header, decode_header
 from protocol.chain.genesis import Genesis, decode_genesis
-from protocol.chain.restart import is_restart
+from protocol.chain.restart import is_restart, is_subset_restart
 from protocol.chain.validators import EPOCH_BYTES_MAX, EpochRecord, read_epoch
 from protocol.codec import Value
 from protocol.contracts.policies import address_of_key
@@ -311,8 +311,9 @@ def _follow(side: Side, other: Side, link: _Link) -> None:
     for at in range(first, len(other.seals)):
         seal = other.seals[at]
         if is_restart(seal.header, other.records[at + 1]):
-            later = [*other.seals, newest][at + 1]
-            side.run(seal, bridge.show_restart.instruction(link.peer, seal.signed, later.signed))
+            if is_subset_restart(seal.header, other.records[at + 1]):  # No other can be proved to a chain.
+                later = [*other.seals, newest][at + 1]
+                side.run(seal, bridge.show_restart.instruction(link.peer, seal.signed, later.signed))
             raise _not_trusted(side, other, link)
         side.run(seal, _update(link.peer, seal))
     if newest.time - link.heard >= QUIET_SECONDS:

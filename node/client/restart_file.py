@@ -14,7 +14,7 @@ from node.common.i18n.shared_messages import SENTENCE
 from node.common.i18n.translation import as_message
 from node.wallet.keyring import Keyring
 from protocol import crypto
-from protocol.chain.restart import RESTART_BYTES_MAX, Restart, decode_restart
+from protocol.chain.restart import RESTART_BYTES_MAX, Restart, decode_restart, find_skip, is_restart
 from protocol.contracts import policies
 from protocol.contracts.policies import (
     AccountLeaf,
@@ -24,8 +24,8 @@ from protocol.contracts.policies import (
     compute_address,
     read_policy,
 )
-from protocol.errors import Rejected
-from protocol.types import PublicKey, Signature
+from protocol.errors import Code, Rejected
+from protocol.types import Address, PublicKey, Signature
 
 
 def read_restart(file: Path) -> Restart:
@@ -38,6 +38,8 @@ def read_restart(file: Path) -> Restart:
         with file.open("rb") as opened:
             restart = decode_restart(opened.read(RESTART_BYTES_MAX + 1))
         read_policy(restart.policy)
+        if not is_restart(restart.header, restart.record):  # Signers would be shown another block.
+            raise Rejected(Code.BAD_PROOF, "restart: the record names another block")
     except (OSError, Rejected) as failure:
         raise OperationError(
             "restart.unreadable",
@@ -63,11 +65,13 @@ def describe_restart(restart: Restart) -> dict[str, Any]:
     return {
         "hash": "0x" + record.compute_hash().hex(),
         "height": header.height,
+        "time": header.time_ms,
         "block": "0x" + header.compute_id().hex(),
         "stateRoot": "0x" + header.state_root.hex(),
         "epoch": record.number,
         "protocol": record.engine.name.lower(),
         "validators": [validator.operator for validator in record.validators],
+        "skip": find_skip(header.genesis_hash, header.compute_id(), record) or 0,
         "threshold": policy.threshold,
         "approvals": approvals,
         "signed": [one.hex() for one in asked if one in signed],
@@ -119,9 +123,32 @@ def _list_sound(restart: Restart) -> list[tuple[PublicKey, Signature]]:
     sound = {
         key: signature
         for key, signature in restart.signatures
-        if (key in asked or address_of_key(key) in asked) and crypto.verify(key, digest, signature)
+        if (key in asked or address_of_key(key) in asked) and crypto.verify_request(key, digest, signature)
     }
     return list(sound.items()) if compute_address(restart.policy) == restart.council else []
+
+
+def could_ratify(signers: Policy, wanted: Policy) -> bool:
+    """Return whether all the keys that one restart would ask for would ratify another."""
+    asked = _list_asked(signers)
+    accounts = {Address(one) if len(one) == 20 else address_of_key(PublicKey(one)) for one in asked}
+    keys = {one for one in _list_asked(wanted) if address_of_key(PublicKey(one)) in accounts}
+    return policies.is_met(wanted, keys, accounts, lambda role: False)
+
+
+def add_signature(restart: Restart, signature: bytes, key: bytes | None) -> Restart | None:
+    """Return a restart with one more signature; None if no key that it asks for made it.
+
+    Args:
+        key: None to try each key that the restart names, since a passkey does not tell its own.
+    """
+    digest, asked = restart.compute_digest(), _list_asked(read_policy(restart.policy))
+    for signer in map(PublicKey, asked if key is None else [key]):
+        is_valid = crypto.verify_request(signer, digest, signature)
+        if is_valid and (signer in asked or address_of_key(signer) in asked):
+            signed = dict(_list_sound(restart)) | {signer: Signature(signature)}
+            return replace(restart, signatures=tuple(sorted(signed.items())))
+    return None
 
 
 def sign_restart(restart: Restart, secrets: Iterable[crypto.SecretKey]) -> Restart:

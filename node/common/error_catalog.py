@@ -1064,6 +1064,14 @@ _MONEY: Final = (
         ),
     ),
     Entry(
+        1959,
+        "restart.not_asked",
+        Retry.CHANGE,
+        _("The signature was not added."),
+        _("No restart here asks for this key. Only the keys that directors had at its last block count."),
+        _("Use a key that you had on that day, or your spare code."),
+    ),
+    Entry(
         3650,
         "directory.not_here",
         Retry.CHANGE,
@@ -1239,7 +1247,7 @@ OPERATION_NUMBERS: Final = {
     "store.foreign": 125, "store.disk_low": 126, "store.map_full": 127, "store.broken": 128,
     "snapshot.missing": 190, "snapshot.damaged": 191, "snapshot.unavailable": 192, "snapshot.other": 193,
     "backup.missing": 230, "backup.damaged": 231, "backup.other": 232, "backup.gap": 233,
-    "backup.unsound": 234, "backup.disk": 235, "backup.rules": 236, "backup.keys": 237,
+    "backup.unsound": 234, "backup.disk": 235, "backup.rules": 236, "backup.keys": 237, "backup.height": 238,
     "backup.recovery_key": 580, "backup.wrong_key": 581, "backup.sealed": 582, "backup.fingerprint": 583,
     "backup.other_register": 584, "backup.too_large": 585, "store.same_pid": 586,
     "store.block_damaged": 129, "store.readers_full": 130,

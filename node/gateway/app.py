@@ -46,8 +46,11 @@ SOCKET_BYTES_MAX: Final = TRUSTED_LIMITS.body_bytes_max
 """Of one text on a WebSocket. Callers without the token may send less, which the dispatcher looks after."""
 
 
-def run_gateway(config: Config) -> None:
+def run_gateway(config: Config, restart_file: Path | None = None) -> None:
     """Serve until SIGTERM or SIGINT.
+
+    Args:
+        restart_file: a restart for directors to sign in their browsers.
 
     Raises:
         OperationError: gateway.no_token, store.*.
@@ -60,7 +63,7 @@ def run_gateway(config: Config) -> None:
     try:
         with asyncio.Runner(loop_factory=uvloop.new_event_loop) as runner:
             trusting = replace(policy, trusts_machine=store.genesis().is_dev)
-            runner.run(_serve(config, trusting, store))
+            runner.run(_serve(config, trusting, store, restart_file))
     finally:
         store.close()
 
@@ -122,7 +125,7 @@ def wait_for_store(config: Config) -> Store:
         time.sleep(0.05)
 
 
-async def _serve(config: Config, policy: AccessPolicy, store: Store) -> None:
+async def _serve(config: Config, policy: AccessPolicy, store: Store, restart_file: Path | None) -> None:
     log = get_logger("gateway")
     choose_vocabulary(config.chinese_words)
     block_notifier = BlockNotifier()
@@ -139,6 +142,7 @@ async def _serve(config: Config, policy: AccessPolicy, store: Store) -> None:
         home=config.home,
         listen_port=config.listen_port,
     )
+    service.restart_file = restart_file
 
     def on_bug(method: str, bug: BaseException) -> None:
         log.error("method_failed", method=method, exc_info=bug)

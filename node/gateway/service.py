@@ -129,6 +129,8 @@ class Service:
         self.home = home
         self.listen_port = listen_port
         """Port on which other nodes reach this one."""
+        self.restart_file: Path | None = None
+        """The restart that directors sign here, on a stopped ledger."""
         self.read_log = ReadLog(home)
         self.officer_views = OfficerViews()
         self.faults = FaultReports(home)

@@ -120,10 +120,15 @@ def save_block(txn: Txn, commit: BlockCommit) -> Head:
 def save_restart(txn: Txn, record: EpochRecord) -> None:
     """Write the record of an epoch that restarts the chain above its head; it was checked.
 
-    The safety record stays: it is of an earlier epoch and promises nothing in this one (M4, W7).
+    It replaces an epoch that has no block yet, whose safety record goes with it. One of an earlier epoch
+    stays, and promises nothing in this one (M4, W7).
     """
     head = load_head(txn)
-    assert (record.number, record.first_height) == (head.epoch + 1, head.height + 1), "not above the head"
+    header = decode_header(_certain(txn.get(HEADERS, height_key(head.height))))
+    assert (record.number, record.first_height) == (header.epoch + 1, head.height + 1), "not above the head"
+    if head.epoch == record.number:
+        txn.delete(EPOCHS, record.number.to_bytes(4, "big"))
+        txn.delete(META, SAFETY_KEY)
     _save_epoch(txn, record)
     txn.put(META, HEAD_KEY, replace(head, epoch=record.number).encode())
 

@@ -145,6 +145,11 @@ class Executor:
         with self._store.view() as state:
             self._require_versions(state)
 
+    @property
+    def head_record(self) -> EpochRecord:
+        """Return the record that certified the head, which after a seal is not the one in force."""
+        return self._store.epoch_at(max(1, self.head.height))
+
     def compute_now(self, wall_ms: int) -> Seconds:
         """Return the time of the next block: that of the clock, unless the head is ahead of it."""
         return Seconds(max(self.head.time_ms, wall_ms) // 1_000)

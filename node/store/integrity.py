@@ -23,7 +23,7 @@ from protocol import crypto
 from protocol.chain.block import Header, compute_block_id, decode_header
 from protocol.chain.certificate import check_certificate
 from protocol.chain.genesis import Genesis
-from protocol.chain.restart import check_restart
+from protocol.chain.restart import check_restart, is_restart
 from protocol.chain.validators import EpochRecord
 from protocol.contracts.sched import History
 from protocol.errors import Rejected
@@ -256,7 +256,9 @@ class _Walk:
         except Rejected as rejected:
             self._find(header.height, f"epoch: {rejected}")
             return
-        if record is None or record.compute_hash() != header.next_epoch_hash:
+        if record is not None and is_restart(header, record):
+            self._follow_restart(Height(header.height + 1))
+        elif record is None or record.compute_hash() != header.next_epoch_hash:
             self._find(header.height, "epoch: the next record is not the one that the seal names")
         else:
             self.record = record

@@ -35,7 +35,9 @@ def begin_epoch(store: Store, record: EpochRecord) -> None:
     """Begin an epoch that was proved to restart the chain, if its block is still the newest one here."""
     head = store.head()
     header = store.header(head.height)
-    if header is None or head.epoch + 1 != record.number or not is_restart(header, record):
+    if store.epoch_at(head.height + 1) == record:
+        return
+    if header is None or header.epoch + 1 != record.number or not is_restart(header, record):
         get_logger("crossing").error("restart.late", height=head.height)
         return
     store.restart(record)

@@ -153,6 +153,12 @@ class SnapshotFolder:
                 shutil.rmtree(self.place(height), ignore_errors=True)
         return manifest
 
+    def drop_above(self, height: int) -> None:
+        """Delete the snapshots of blocks that the node no longer has."""
+        for found in self.heights():
+            if found > height:
+                shutil.rmtree(self.place(found))
+
     def clear_drafts(self) -> None:
         """Remove what stopped processes left half written, unless a snapshot is being written."""
         if drafts := list(self.path.glob(_DRAFT + "*")):

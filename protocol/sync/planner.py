@@ -371,10 +371,12 @@ class SyncPlanner:
             self._out.append(ApplyRun(tuple(run)))
 
     def _claims_epoch(self, block: Block) -> bool:
-        """Return whether a block goes on from ours in a next epoch, though ours has not been sealed."""
-        header = block.header
+        """Return whether a block goes on from ours in an epoch that no seal has named."""
+        header, record = block.header, self._record
         is_next = (header.genesis_hash, header.parent_id) == (self._genesis_hash, self._block_id)
-        return is_next and header.epoch == self._record.number + 1
+        if record.number and header.height == record.first_height:  # A restart may have replaced the record.
+            return is_next and header.epoch == record.number and header.epoch_hash != record.compute_hash()
+        return is_next and header.epoch == record.number + 1
 
     def _check_block(self, block: Block, certificate: Certificate) -> None:
         header = block.header

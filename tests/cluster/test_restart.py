@@ -96,7 +96,8 @@ def test_the_chain_goes_on_with_who_is_left(net: LocalNet, tmp_path: Path) -> No
     assert "chain.was_restarted" in log_of(left)
     for refused_command in (("verify", "chain"), ("pay", "bo", "1", "--as", "ada", "--yes")):
         refused = coop(*refused_command, home=members, check=False)
-        assert refused.returncode and record_hash in refused.stderr
+        assert refused.returncode and "member.restart" in refused.stderr
+        assert record_hash[2:] not in refused.stderr, "it must come from the board"
     proved = coop("verify", "chain", "--accept-restart", record_hash, home=members).stdout
     assert f"above block {end:,}" in proved and record_hash in proved
     assert "without trusting any node" not in proved

@@ -11,9 +11,9 @@ from protocol.p256 import ORDER, SCHEME_DEVICE, SCHEME_PASSKEY
 
 
 class BrowserKey:
-    def __init__(self, scheme):
+    def __init__(self, scheme, secret=0xC0FFEE):
         self.scheme = scheme
-        self._secret = ec.derive_private_key(0xC0FFEE, ec.SECP256R1())
+        self._secret = ec.derive_private_key(secret, ec.SECP256R1())
         point = self._secret.public_key().public_numbers()
         self.public_key = bytes([scheme << 4 | 2 | point.y & 1]) + point.x.to_bytes(32, "big")
 

@@ -99,7 +99,7 @@ AROUND = (
     Mutant(
         "epoch-change-happens-twice",
         EPOCHS,
-        "    _clear(view)\n    return EpochRecord(",
+        "    clear_change(view)\n    return EpochRecord(",
         "    return EpochRecord(",
         T_REGISTRY + "test_a_decided_change_seals_after_its_delay",
     ),

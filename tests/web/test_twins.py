@@ -17,7 +17,7 @@ from node.wallet.activation import compute_check_number, derive_letter_key, form
 from node.wallet.activation_letter import render_weave
 from protocol import codec, crypto
 from protocol.addresses import format_address
-from protocol.chain.restart import make_record
+from protocol.chain.restart import make_record, make_restart
 from protocol.chain.validators import EngineKind
 from protocol.merkle.proof import prove_item
 from protocol.merkle.tree import StateTree
@@ -280,10 +280,19 @@ def test_a_seal_crosses_by_itself_and_a_restart_by_consent(each):
         (light.SEAL, light.SECOND, None, "holds"),
         (light.SEAL, replace(light.SECOND, validators=restart.validators), None, "epochs"),
         (plain, light.SECOND, None, "epochs"),
-        (plain, restart, None, to_hex(restart.compute_hash())),
+        (plain, restart, None, "restart"),
         (plain, restart, to_hex(restart.compute_hash()), "holds"),
         (plain, stranger, to_hex(stranger.compute_hash()), "epochs"),
     ]
+    for header in (plain, light.SEAL):
+        fresh = make_restart(header, EngineKind.RAFT, light.SECOND.validators, 51_400)
+        other_skip = replace(fresh, decided_by=fresh.decided_by[:-1] + b"\0")
+        cases += [
+            (header, fresh, None, "restart"),
+            (header, fresh, to_hex(restart.compute_hash()), "restart"),
+            (header, fresh, to_hex(fresh.compute_hash()), "holds"),
+            (header, other_skip, to_hex(other_skip.compute_hash()), "epochs"),
+        ]
     seals = [
         [certified(header) | {"record": to_hex(codec.encode(record.to_value()))}, accepted]
         for header, record, accepted, _ in cases

@@ -122,7 +122,7 @@ class Books:
         for teller in self._list_tellers(posting):
             found = list(receipts.list_indexed(self.view, receipts.BY_SLIP, slip, teller, asset))
             number = int(posting.ref[1:]) if posting.ref[:1] == b"#" and posting.ref[1:].isdigit() else 0
-            if 0 < number <= receipts.count_receipts(self.view, teller, asset):
+            if receipts.has_receipt(self.view, ReceiptId(teller, asset, number)):
                 found.append(ReceiptId(teller, asset, number))
             for one in found:
                 row = receipts.get_receipt(self.view, one)

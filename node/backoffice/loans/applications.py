@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator
 from dataclasses import dataclass
+from itertools import islice
 from typing import Final
 
 from node.backoffice.loans.appraisal import make_appraisal
@@ -81,9 +82,8 @@ def list_decided(at: StateAtTime) -> Iterator[Application]:
     view = at.view
     counter = COUNTER.get(view, COUNTER.key())
     newest = 0 if counter is None else counter.loans
-    for number in range(newest, max(0, newest - DECIDED_LOANS_MAX), -1):
-        loan = LOANS.get(view, LOANS.key(number))
-        if loan is None or loan.status == LoanStatus.APPLIED:
+    for number, loan in islice(LOANS.scan_down(view, newest), DECIDED_LOANS_MAX):
+        if loan.status == LoanStatus.APPLIED:
             continue
         is_offered = loan.status == LoanStatus.APPROVED and not is_lapsed(loan, at.today)
         is_imported = loan.start and DECISIONS.get(view, DECISIONS.key(number)) is None

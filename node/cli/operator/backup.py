@@ -19,7 +19,9 @@ from node.backoffice.directory.backup import (
 )
 from node.backoffice.restore_check import list_still_missing
 from node.cli.operator.directory_vault import holds_directory, open_directory_vault
+from node.cli.operator.finding import Finding, Level
 from node.cli.operator.init import make_token
+from node.cli.operator.restart_outlook import judge_restart, read_signers
 from node.cli.operator.target_node import find_place, read_passphrase
 from node.cli.session import session, tr
 from node.common.config import (
@@ -48,10 +50,11 @@ from node.store.backup.folder import GENESIS, KEYS, SETTINGS, BackupFolder, miss
 from node.store.backup.key_backup import read_passphrase_file, restore_keys, save_keys
 from node.store.backup.last_backup import LastBackup, load_last_backup, save_last_backup
 from node.store.backup.omissions import Omission, list_omissions
-from node.store.backup.restore import make_store, open_backup, walk_blocks
+from node.store.backup.restore import Start, check_reaches, make_store, open_backup, walk_blocks
 from node.store.bootstrap import load_genesis
 from node.store.environment import locked
 from node.store.previous_database import PreviousDatabase, replace_store
+from node.store.snapshot_files import SnapshotFolder
 from node.store.store import Store
 from node.wallet.keyring import Keyring
 from node.wallet.recovery_key import (
@@ -64,7 +67,6 @@ from node.wallet.recovery_key import (
 )
 from node.wallet.sealed_file import Header, check_intact
 from protocol.chain.genesis import Genesis
-from protocol.types import Hash32
 
 backup_app = App(name="backup", help="Create, verify and restore off-site backups of the ledger.")
 
@@ -96,7 +98,10 @@ def run(folder: Path, /, *, keys_passphrase: Path | None = None) -> None:
         # The private files must not refer to a block that the backup lacks.
         written = write_backup(store, backup)
         added += written.added
-    last = _record_backup(config, backup, time.time_ns() // 1_000_000, written.last, sealed, directory)
+        signers = read_signers(store, written.last)
+    last = _record_backup(
+        config, backup, time.time_ns() // 1_000_000, written.last, sealed, directory, signers
+    )
     omissions = list_omissions(config, last)
     for omission in () if session.terminal.json else omissions:
         session.terminal.warn(_describe_omission(omission))
@@ -120,7 +125,7 @@ def run(folder: Path, /, *, keys_passphrase: Path | None = None) -> None:
     )
 
 
-def _describe_omission(omission: Omission) -> str:
+def _describe_omission(omission: Omission | Finding) -> str:
     lines = omission.what, _("Why: {why}", why=omission.why), _("Do:  {do}", do=omission.do)
     return "\n  ".join(map(session.terminal.translate, lines))
 
@@ -188,6 +193,8 @@ def install_key(file: Path | None = None, /) -> None:
 def verify(folder: Path, /, *, books: bool = False, accept_restart: _Hashes = ()) -> None:
     """Verify every block in a backup against the operators' signatures, starting from the genesis file.
 
+    It also says whether today's board could restart the co-op from this backup.
+
     Args:
         folder: Backup directory.
         books: Also re-execute every block and compare the resulting state; this takes as long as a restore.
@@ -195,18 +202,10 @@ def verify(folder: Path, /, *, books: bool = False, accept_restart: _Hashes = ()
     """
     config, backup = load(session.home), BackupFolder(folder.expanduser().absolute())
     genesis = _load_founding(config, backup)
-    start, height = open_backup(backup, genesis, _list_accepted(config, backup, accept_restart)), 0
+    start, signers = _open(config, backup, genesis, accept_restart), None
+    height: int = start.height
     if books:
-        install_plugins(config.plugins)
-        with TemporaryDirectory(prefix="coopd-verify-") as place:
-            height = make_store(
-                backup,
-                genesis,
-                start,
-                Path(place) / "store",
-                _progress(tr("executed")),
-                config.database_limit_bytes,
-            )
+        height, signers = _execute_backup(config, backup, genesis, start)
     else:
         note = _progress(tr("checked"))
         for proved in walk_blocks(backup, start):
@@ -217,9 +216,10 @@ def verify(folder: Path, /, *, books: bool = False, accept_restart: _Hashes = ()
         raise _has_gap(height, newest)
     for file in backup.sealed.list_files():
         check_intact(file.path)
-    founding = genesis.compute_hash().hex()
+    outlook = judge_restart(config, height, signers)
+    shown = {"first": start.height + 1, "last": height, "genesis": genesis.compute_hash().hex()}
     session.terminal.show(
-        {"first": start.height + 1, "last": height, "genesis": founding, "books": books},
+        shown | {"books": books, "restart": outlook.to_json()},
         tr(
             "Backup verified: blocks {first:,} to {last:,} of {name}\n  genesis fingerprint {founding}",
             first=start.height + 1,
@@ -227,60 +227,100 @@ def verify(folder: Path, /, *, books: bool = False, accept_restart: _Hashes = ()
             name=genesis.name,
             founding=compute_founding_number(genesis.compute_hash()),
         )
-        + (tr("\n  The books match those that the operators signed.") if books else ""),
+        + (tr("\n  The books match those that the operators signed.") if books else "")
+        + (f"\n  {tr(outlook.what)}" if outlook.level is Level.FINE else f"\n{_describe_omission(outlook)}"),
     )
 
 
+def _execute_backup(
+    config: Config, backup: BackupFolder, genesis: Genesis, start: Start
+) -> tuple[int, bytes]:
+    """Execute a backup in a temporary database; returns its height, and who ratifies a restart there."""
+    install_plugins(config.plugins)
+    with TemporaryDirectory(prefix="coopd-verify-") as place:
+        path, note = Path(place) / "store", _progress(tr("executed"))
+        height = make_store(backup, genesis, start, path, note, config.database_limit_bytes)
+        with closing(Store.open(path, readonly=True, limit_bytes=config.database_limit_bytes)) as store:
+            return height, read_signers(store)
+
+
 @backup_app.command
-def restore(folder: Path, /, *, keys_passphrase: Path | None = None, accept_restart: _Hashes = ()) -> None:
+def restore(
+    folder: Path,
+    /,
+    *,
+    keys_passphrase: Path | None = None,
+    new_keys: bool = False,
+    until: int | None = None,
+    accept_restart: _Hashes = (),
+) -> None:
     """Restore this node's database from a backup, using the keys in its data directory or in the backup.
 
     Any existing database is kept until the new one has overtaken it. You can interrupt the restore and run it
-    again.
+    again. The node gets a fresh consensus key, which a restart record or a key rotation puts to use.
 
     Args:
         folder: Backup directory.
         keys_passphrase: Also restore the keys from the backup, decrypting them with the passphrase in this
             file.
+        new_keys: If the data directory has no keys, create a new node key, and so a new account.
+        until: Last block to restore. Later ones are given up by a restart, or fetched from other nodes.
         accept_restart: Hash of a restart of the chain, as the board published it; repeat for each restart.
     """
-    from node.daemon.consensus.consensus_keys import read_kept_passphrase
-
     config, backup = load(session.home), BackupFolder(folder.expanduser().absolute())
     genesis = _load_founding(config, backup)
     config.home.mkdir(mode=0o700, parents=True, exist_ok=True)
-    accepted = _list_accepted(config, backup, accept_restart)
-    start = open_backup(backup, genesis, accepted)
-    has_keys = {NODE_KEY, CONSENSUS_KEY} <= set(Keyring(config.keys_path).names())
-    if keys_passphrase is None and not has_keys:
+    start = _open(config, backup, genesis, accept_restart)
+    if start.unconfirmed or until is not None:  # Once copied, the backup's settings count as the node's own.
+        check_reaches(backup, start, until)
+    has_keys = NODE_KEY in Keyring(config.keys_path).names()
+    if keys_passphrase is None and not has_keys and not new_keys:
         raise _no_keys(config)
     own = find_own(config)
     if own.is_there:
         session.terminal.confirm(
             _("Replace the database, which is at height {height:,}, with the backup?", height=own.height)
         )
-    for name, path in ((GENESIS, config.genesis_path), (SETTINGS, config.home / CONFIG_FILE)):
-        if not path.exists() and (backup.path / name).exists():
-            write_whole(path, (backup.path / name).read_bytes())
-    config = load(config.home)
-    if keys_passphrase is not None and not has_keys:
-        passphrase = read_passphrase_file(keys_passphrase)
-        restore_keys(backup, config, passphrase, read_kept_passphrase(config))
+    config = _copy_settings(config, backup)
+    if not has_keys:
+        _provide_keys(config, backup, keys_passphrase)
     install_plugins(config.plugins)
     draft = config.store_path.with_name("store.restored")
-    height = make_store(backup, genesis, start, draft, _progress(tr("executed")), config.database_limit_bytes)
+    height = make_store(
+        backup, genesis, start, draft, _progress(tr("executed")), config.database_limit_bytes, until
+    )
     if accept_restart:
-        edit_settings(config.home, {"accepted_restarts": ["0x" + one.hex() for one in accepted]})
+        edit_settings(config.home, {"accepted_restarts": ["0x" + one.hex() for one in start.trust.accepted]})
     with locked(config.store_path):
         replace_store(
             config.store_path, draft, PreviousDatabase(max(own.height, height), wants_all_blocks=True)
         )
+        SnapshotFolder(config.snapshots_path).drop_above(height)
     following = _complete_directory(config, backup)
     _show_restored(
         config,
         {"height": height, "home": str(config.home), "isSealed": (config.home / UNOPENED).exists()},
         [tr("Restored up to block {height:,}\n{following}", height=height, following=following)],
     )
+
+
+def _copy_settings(config: Config, backup: BackupFolder) -> Config:
+    """Give a data directory the backup's genesis file and settings, unless it has its own."""
+    for name, path in ((GENESIS, config.genesis_path), (SETTINGS, config.home / CONFIG_FILE)):
+        if not path.exists() and (backup.path / name).exists():
+            write_whole(path, (backup.path / name).read_bytes())
+    return load(config.home)
+
+
+def _provide_keys(config: Config, backup: BackupFolder, passphrase_file: Path | None) -> None:
+    """Give a node without keys those of the backup, or else a new node key."""
+    from node.daemon.consensus.consensus_keys import read_kept_passphrase
+
+    kept = read_kept_passphrase(config)
+    if passphrase_file is not None:
+        restore_keys(backup, config, read_passphrase_file(passphrase_file), kept)
+    else:
+        Keyring(config.keys_path).create(NODE_KEY, kept)
 
 
 @backup_app.command
@@ -349,26 +389,27 @@ def _find_sealed(config: Config, file: Path | None) -> tuple[Path | None, list[P
     raise Failure(_("There is nothing to unseal."), why, do, "cli.nothing", Exit.USAGE)
 
 
-def _list_accepted(config: Config, backup: BackupFolder, typed: tuple[str, ...]) -> tuple[Hash32, ...]:
-    """List the restarts that the operator accepts, in the node's settings or on the command line.
+def _open(config: Config, backup: BackupFolder, genesis: Genesis, typed: tuple[str, ...]) -> Start:
+    """Open a backup with the restarts that the operator accepts, in the settings or on the command line.
 
-    A data directory without settings uses those in the backup, which a restore copies into it.
+    A data directory without settings also uses those in the backup, which a restore copies into it.
     """
-    accepted = config.restarts
+    confirmed = config.restarts + merge(config, {"accepted_restarts": typed}, "--accept-restart").restarts
+    unconfirmed = []
     if not (config.home / CONFIG_FILE).exists():
         path = backup.path / SETTINGS
         listed = parse_file(path, read_file(path)).get("accepted_restarts", ())
-        for one in merge(config, {"accepted_restarts": listed}, str(path)).restarts:
-            session.terminal.warn(
-                tr(
-                    "The settings in the backup accept the restart 0x{hash}. Check that the board published "
-                    "this hash.",
-                    hash=one.hex(),
-                )
+        saved = merge(config, {"accepted_restarts": listed}, str(path)).restarts
+        unconfirmed = [one for one in saved if one not in confirmed]
+    for one in unconfirmed:
+        session.terminal.warn(
+            tr(
+                "The settings in the backup accept the restart 0x{hash}. Check that the board published "
+                "this hash.",
+                hash=one.hex(),
             )
-            accepted += (one,)
-    accepted += merge(config, {"accepted_restarts": typed}, "--accept-restart").restarts
-    return tuple(dict.fromkeys(accepted))
+        )
+    return open_backup(backup, genesis, tuple(dict.fromkeys([*unconfirmed, *confirmed])), tuple(unconfirmed))
 
 
 def _record_backup(
@@ -378,6 +419,7 @@ def _record_backup(
     height: int,
     sealed: private_files.Sealed,
     directory: Saved,
+    signers: bytes,
 ) -> LastBackup:
     has_keys = (backup.path / KEYS).exists()
     last = LastBackup(
@@ -390,6 +432,7 @@ def _record_backup(
         sealed.since,
         sealed.taken_until,
         directory.never_received,
+        signers,
     )
     save_last_backup(config, last)
     return last
@@ -397,15 +440,21 @@ def _record_backup(
 
 def _complete_directory(config: Config, backup: BackupFolder) -> str:
     """Add what a new data directory lacks besides the database, and say what follows."""
+    from node.daemon.consensus.consensus_keys import OwnKeys
+
+    keys = OwnKeys(config, lambda: read_passphrase(config))
+    if keys.find_fresh() is None:
+        keys.create()
     with closing(Store.open(config.store_path, readonly=True)) as store:
         head = store.head()
-        first, *others = store.epoch_at(head.height + 1).validators
+        record, signers = store.epoch_at(head.height + 1), read_signers(store)
+    first, *others = record.validators
     if not config.token_path.exists():
         make_token(config)
     is_new = not config.last_backup_path.exists()  # The directory that was backed up still has its files.
     sealed, is_sealed = private_files.fetch_sealed_files(config, backup), (config.home / UNOPENED).exists()
     if is_new or sealed.fingerprint:
-        _record_backup(config, backup, head.time_ms, head.height, sealed, Saved())
+        _record_backup(config, backup, head.time_ms, head.height, sealed, Saved(), signers)
     steps = []
     if is_sealed:
         steps.append(
@@ -415,24 +464,26 @@ def _complete_directory(config: Config, backup: BackupFolder) -> str:
         steps.append(
             tr("The backup has no private files of this node, such as audit findings or a founder's keys.")
         )
-    if not others and first.node_key == Keyring(config.keys_path).entry(NODE_KEY).public_key:
-        return "\n".join([*steps, *_describe_start_alone(config, head.height, first.operator)])
+    node_key = Keyring(config.keys_path).entry(NODE_KEY).public_key
+    if not others and (first.node_key == node_key or first.operator == config.operator):
+        key = keys.find_in(record)
+        can_adopt = key is not None and key.name == CONSENSUS_KEY and not key.may_sign
+        return "\n".join([*steps, *_describe_start_alone(head.height, first.operator, can_adopt=can_adopt)])
     return "\n".join([*steps, _describe_start(config)])
 
 
-def _describe_start_alone(config: Config, height: int, operator: str) -> Iterator[str]:
+def _describe_start_alone(height: int, operator: str, *, can_adopt: bool) -> Iterator[str]:
     """Tell a sole validator how to start without signing the lost heights a second time."""
     yield tr(
         "This is the only validator, so anything recorded after block {height:,} is lost.", height=height
     )
-    if not config.guard_path.exists():
-        yield tr("Once the old machine is retired, let this one sign:")
-        yield f"  coopd keys adopt --after {height}"
     yield tr(
-        "If the node ran on after the backup, do not start it yet: members would see a fork.\n"
-        "First give up the lost blocks with a restart record, which the board signs:"
+        "Do not start the node yet. First give up those blocks with a restart record, which the board signs:"
     )
     yield f"  coopd consensus restart propose restart.bin --engine raft --keep {operator}"
+    if can_adopt:
+        yield tr("Only if the node never ran after the backup, you can let its key sign again instead:")
+        yield f"  coopd keys adopt --after {height}"
     yield tr("Then start the node: coopd run")
 
 
@@ -445,7 +496,7 @@ def _describe_start(config: Config) -> str:
             "use anywhere, run\ncoopd keys adopt --after HEIGHT, with the greatest height that the network "
             "has ever reached."
         )
-    return following
+    return following + tr("\nIf every node was lost, do not start it yet: see coopd consensus restart --help")
 
 
 def _load_founding(config: Config, backup: BackupFolder) -> Genesis:
@@ -501,7 +552,7 @@ def _no_keys(config: Config) -> Failure:
         _("{keys_path} contains no keys.", keys_path=config.keys_path),
         _(
             "put copies of the keys there, restore them from the backup with --keys-passphrase, or create "
-            "new ones: coopd init"
+            "new ones with --new-keys"
         ),
         "backup.keys",
     )

@@ -13,7 +13,7 @@ import stat
 import time
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import suppress
+from contextlib import closing, suppress
 from pathlib import Path
 from typing import Final, NamedTuple
 
@@ -111,7 +111,7 @@ def check_program(config: Config) -> Iterator[Finding]:
 
 def check_keys(config: Config) -> Iterator[Finding]:
     """Look whether the keys can be opened as the start opens them, and who else could read them."""
-    from node.daemon.consensus.consensus_keys import read_kept_passphrase
+    from node.daemon.consensus.consensus_keys import OwnKeys, read_kept_passphrase
 
     passphrase, ring = read_kept_passphrase(config), Keyring(config.keys_path)
     if passphrase is not None:
@@ -123,8 +123,10 @@ def check_keys(config: Config) -> Iterator[Finding]:
                 _("{passphrase_file} has mode {mode:o}.", passphrase_file=config.passphrase_file, mode=mode),
                 _("chmod 600 {passphrase_file}", passphrase_file=config.passphrase_file),
             )
-    for name in (NODE_KEY, CONSENSUS_KEY):
-        ring.load(name, passphrase)
+    ring.load(NODE_KEY, passphrase)
+    keys = OwnKeys(config, lambda: passphrase)
+    for key in keys.list():
+        keys.load(key)
     if not ring.entry(NODE_KEY).encrypted:
         yield warn(
             "keys",
@@ -140,18 +142,19 @@ def check_record(config: Config) -> Iterator[Finding]:
     """Look at the record of what the consensus key has signed."""
     from node.daemon.consensus.signer import SignKind, load_newest_height
 
-    if not config.guard_path.exists():
+    guard = _find_guard(config)
+    if not guard.exists():
         yield warn(
             "record",
             _("This node will not sign."),
-            _("its signing state, {guard_path}, is missing.", guard_path=config.guard_path),
+            _("its signing state, {guard_path}, is missing.", guard_path=guard),
             _(
                 "give it a new key: coopd validator rotate; or, if no other copy of the key is in use "
                 "anywhere, run: coopd keys adopt --after HEIGHT"
             ),
         )
         return
-    __, height = load_newest_height(config.guard_path, *SignKind)
+    __, height = load_newest_height(guard, *SignKind)
     signed = _("The consensus key has signed up to block {height:,}.", height=height)
     yield fine(
         "record",
@@ -159,12 +162,26 @@ def check_record(config: Config) -> Iterator[Finding]:
     )
 
 
+def _find_guard(config: Config) -> Path:
+    """Return the signing state of the key that the epoch in force names, or else of any that may sign."""
+    from node.daemon.consensus.consensus_keys import OwnKeys
+    from node.store.store import Store
+
+    keys, key = OwnKeys(config, lambda: None), None
+    # Before the first start there is no database.
+    with suppress(OperationError), closing(Store.open(config.store_path, readonly=True)) as store:
+        key = keys.find_in(store.epoch_at(store.head().height + 1))
+    key = key or next((one for one in keys.list() if one.may_sign), None)
+    return config.guard_path if key is None else key.guard
+
+
 def check_chain(config: Config) -> Iterator[Finding]:
     """Look at the founding document, and whether it names this node and knows where the others are."""
     from node.store.bootstrap import load_genesis
 
     genesis, ring = load_genesis(config.genesis_path), Keyring(config.keys_path)
-    node_key, key = (ring.entry(name).public_key for name in (NODE_KEY, CONSENSUS_KEY))
+    node_key = ring.entry(NODE_KEY).public_key
+    key = ring.entry(CONSENSUS_KEY).public_key if CONSENSUS_KEY in ring.names() else None
     founders = {validator.node_key: validator for validator in genesis.epoch.validators}
     me = founders.pop(node_key, None)
     if genesis.time_ms > time.time() * 1_000:
@@ -174,7 +191,7 @@ def check_chain(config: Config) -> Iterator[Finding]:
             _("it shows a time before {name} was founded.", name=genesis.name),
             _("set the clock: timedatectl set-ntp true"),
         )
-    if me is not None and me.consensus_key != key:
+    if me is not None and key not in (None, me.consensus_key):
         yield warn(
             "chain",
             _("This node's consensus key is not the one in the genesis file."),
@@ -378,6 +395,7 @@ def check_limits(config: Config) -> Iterator[Finding]:
 
 def check_backup(config: Config) -> Iterator[Finding]:
     """Report what the latest backup lacks. A node that has never run has nothing to lose."""
+    from node.cli.operator.restart_outlook import judge_restart
     from node.store.backup.last_backup import load_last_backup
     from node.store.backup.omissions import list_omissions
 
@@ -395,6 +413,7 @@ def check_backup(config: Config) -> Iterator[Finding]:
     omissions = [warn("backup", *omission[1:]) for omission in list_omissions(config, last)]
     complete = _("The latest backup, of block {height:,}, is complete.", height=last.height)
     yield from omissions or [fine("backup", complete)]
+    yield judge_restart(config, last.height)
 
 
 def find_mount(path: Path, mountinfo: str) -> Mount:

@@ -38,7 +38,9 @@ def check_card_fields(name: str, host: str, port: int) -> None:
         )
 
 
-def write_card(config: Config, name: str, host: str, port: int, out: Path) -> Card:
+def write_card(
+    config: Config, name: str, host: str, port: int, out: Path, *, needs_fresh_key: bool = False
+) -> Card:
     """Write the card of this node, with one of its consensus keys, into a directory.
 
     Raises:
@@ -58,7 +60,8 @@ def write_card(config: Config, name: str, host: str, port: int, out: Path) -> Ca
     passphrase, ring = read_passphrase(config), Keyring(config.keys_path)
     keys = OwnKeys(config, lambda: passphrase)
     node = ring.load(NODE_KEY, passphrase)
-    consensus = keys.load(keys.list()[-1]) if keys.list() else ring.load(CONSENSUS_KEY, passphrase)
+    usable = [keys.find_fresh() or keys.create()] if needs_fresh_key else keys.list()
+    consensus = keys.load(usable[-1]) if usable else ring.load(CONSENSUS_KEY, passphrase)
     made = datetime.now(UTC).date().isoformat()
     card = Card(name, OPERATOR, node.public_key, made, consensus.public_key, host, port)
     file = out / card.file_name

@@ -310,7 +310,7 @@ class EpochChain:
         Raises:
             Rejected: MALFORMED.
         """
-        data = parse_hex("0x" + record_hash.strip().lower().removeprefix("0x"), HASH_BYTES)
+        data = parse_hex("0x" + "".join(record_hash.split()).lower().removeprefix("0x"), HASH_BYTES)
         if len(data) != HASH_BYTES:
             raise Rejected(
                 Code.MALFORMED,
@@ -321,19 +321,17 @@ class EpochChain:
 
     def _check_restart(self, header: Header, record: EpochRecord) -> None:
         if is_restart(header, record) and record.compute_hash() not in self._restarts:
-            text = "0x" + record.compute_hash().hex()
+            # Anybody can write a record, so its hash must come from the board, and is not shown here.
             raise Failure(
                 _("Not accepted: the chain was restarted manually, without a handover signed by a quorum."),
                 _(
-                    "from block {first_height:,}, only {names} certify blocks; anything that the lost "
-                    "validators may have certified above it is gone.",
+                    "this node says so of the blocks from {first_height:,} on; anything that the earlier "
+                    "validators certified there would be given up.",
                     first_height=record.first_height,
-                    names=", ".join(v.operator for v in record.validators),
                 ),
                 _(
-                    "ask the co-operative for its hash; only if it matches, run: coop verify chain "
-                    "--accept-restart {text}",
-                    text=text,
+                    "only with the hash that today's board has published, run: coop verify chain "
+                    "--accept-restart HASH"
                 ),
                 "member.restart",
             )

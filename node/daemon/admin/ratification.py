@@ -1,8 +1,8 @@
 """Who ratifies a restart: the council's account, or under internal control whoever passes a resolution.
 
-A stopped chain can hold no election, and no stop ends on it. So if its directors could not pass a resolution,
-caretakers ratify in their place: more than half of the supervisors, or of all officers if fewer than two
-supervisors sit.
+A stopped chain can hold no election, and no stop ends on it. No teller can witness a letter either. So if its
+directors could not pass a resolution, caretakers ratify in their place: more than half of the supervisors,
+or of all officers if fewer than two supervisors sit.
 """
 
 from collections.abc import Sequence, Set
@@ -24,7 +24,7 @@ from protocol.contracts.policies import (
 from protocol.contracts.registry.records import COUNCIL
 from protocol.contracts.registry.upgrades import get_versions
 from protocol.contracts.restrictions import CONTROLS_ID, is_stopped
-from protocol.crypto import is_public_key
+from protocol.crypto import has_scheme
 from protocol.errors import Rejected
 from protocol.params import POLICY_LEAVES_MAX
 from protocol.types import Address, PublicKey
@@ -88,9 +88,9 @@ def _count_majority(people: Sequence[Address]) -> int:
 
 
 def _can_resolve(state: View, officers: Officers) -> bool:
-    """Return whether the directors who are on duty could pass a resolution, without the founders' help."""
+    """Return whether the directors who can sign by their own keys could pass a resolution by themselves."""
     people = officers.directors if len(officers.directors) != 1 else officers.list_persons()
-    on_duty = [one for one in people if not is_stopped(state, one)]
+    on_duty = [one for one in people if _Leaves(state).make([one])]
     return not officers.count_missing_directors(on_duty, ())
 
 
@@ -137,8 +137,8 @@ class _Leaves:
             return (LeafTag.ACCOUNT, account, 1) if room else None
         keys = [
             leaf
-            for leaf in policy.leaves  # A passkey cannot sign a file.
-            if isinstance(leaf, KeyLeaf) and is_public_key(leaf.key) and leaf.key not in self._used
+            for leaf in policy.leaves
+            if isinstance(leaf, KeyLeaf) and has_scheme(leaf.key) and leaf.key not in self._used
         ][:room]
         if sum([leaf.weight for leaf in keys]) < policy.threshold:
             return None

@@ -1,12 +1,12 @@
 """Follow a manual restart of the chain, once the operator has accepted the hash of its epoch record.
 
-Block sync sees that a peer's next block is of an epoch which no seal named. If the operator accepted that
+Block sync sees that a peer's next block is of an epoch that no seal named. If the operator accepted that
 record (`accepted_restarts`), it is asked of that peer, proved, and the node ends its parts and begins anew in
 the next epoch, because nothing in memory may stand on a record that is replaced. If not, the node says so and
 stays where it is; the peer is not blamed.
 
 What proves a restart is `protocol/light.py`; who ratified it was judged by those who applied it
-(`cli/operator/restart.py`): here the operator's word counts. *Source*: docs/internals/consensus.md#m14.
+(`cli/operator/restart.py`): here the operator's word counts. *Source*: docs/internals/restarts.md.
 """
 
 from collections.abc import Callable
@@ -110,10 +110,10 @@ class ChainRestart:
 
     @property
     def _number(self) -> EpochNumber:
-        return EpochNumber(self._executor.record.number + 1)
+        return EpochNumber(self._executor.head_record.number + 1)
 
     def _cross(self, seal: Seal) -> None:
-        trust = Trust(self._executor.rules.genesis_hash, self._executor.record, self._accepted)
+        trust = Trust(self._executor.rules.genesis_hash, self._executor.head_record, self._accepted)
         record = cross_epoch(trust, seal.header, seal.certificate, seal.record).record
         head = self._executor.head
         if (seal.header.height, seal.header.compute_id()) == (head.height, head.block_id):

@@ -91,6 +91,10 @@ class OwnKeys:
         held = {key.public_key: key for key in self.list()}
         return next((held[v.consensus_key] for v in record.validators if v.consensus_key in held), None)
 
+    def find_fresh(self) -> OwnKey | None:
+        """Return a key that came after the set-up and has signed nothing, or None."""
+        return next((key for key in self.list() if key.name != CONSENSUS_KEY and key.is_fresh), None)
+
     def create(self) -> OwnKey:
         """Draw a fresh key; its guard comes first.
 

@@ -46,6 +46,7 @@ from protocol.contracts.lending.product_records import get_product
 from protocol.contracts.lending.records import APPROVALS, get_loan
 from protocol.contracts.members.records import (
     BOARD,
+    MEMBERS,
     find_by_account,
     find_member,
     get_member,
@@ -299,11 +300,11 @@ async def get_person(call: Call, params: MemberNumberParams) -> Registered:
 async def list_served(call: Call, params: AuditParams) -> ServedPage:
     """List who acts at one desk alone: that officer has seen their codes, and could act without them."""
     auditor, items = parse_network_address(params.officer, call.facts.hrp), []
-    numbers = range(params.after + 1, params.after + TASKS_MAX + 1)
     with call.view() as view:
         if not any(auth.holds_role(view, auditor, role) for role in (AUDITOR, BOARD)):
             raise RpcFailure("rpc.not_yours", method="desk_listServed")
-        accounts = {number: found.account for number in numbers if (found := find_member(view, number))}
+        rows = islice(MEMBERS.scan(view, start=MEMBERS.key(params.after) + b"\0"), TASKS_MAX)
+        accounts = {int(MEMBERS.parts(key)[0]): row.account for key, row in rows}
     for number, account in accounts.items():
         companions = list(_list_companions(call, account))
         # Witnesses may have signed some of these transactions, but none was made without this officer.
@@ -311,7 +312,7 @@ async def list_served(call: Call, params: AuditParams) -> ServedPage:
             if times == len(companions) and (officer,) in companions:
                 items.append(Served(number, call.name(account), call.name(officer), times))
         await asyncio.sleep(0)
-    return ServedPage(items, numbers[-1] if numbers[-1] in accounts else None)
+    return ServedPage(items, max(accounts) if len(accounts) == TASKS_MAX else None)
 
 
 async def get_waiting(call: Call, params: CashParams) -> CashPage:

@@ -220,9 +220,8 @@ def _select(call: Call, view: View, teller: Address, params: ReceiptsParams) -> 
     if [params.day, params.slip, params.receipt].count(None) < 2:
         raise RpcFailure("rpc.bad_params", detail=_("give only one of day, slip and receipt"))
     if params.receipt is not None:
-        return (
-            [params.receipt] if params.receipt <= receipts.count_receipts(view, teller, params.asset) else []
-        )
+        is_issued = receipts.has_receipt(view, ReceiptId(teller, params.asset, params.receipt))
+        return [params.receipt] if is_issued else []
     if params.slip is not None:
         slip = receipts.fold_slip(params.slip.encode())
         fits = len(slip) == receipts.SLIP_BYTES

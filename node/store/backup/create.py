@@ -5,6 +5,7 @@ against its certificate before it is written.
 """
 
 from collections.abc import Callable, Iterator, Sequence
+from itertools import islice
 from typing import Final, NamedTuple
 
 from node.common.errors import OperationError, disk_errors
@@ -90,13 +91,13 @@ def _find_first(store: Store, folder: BackupFolder) -> int:
 
 
 def _check_same_chain(store: Store, folder: BackupFolder, head: Height) -> None:
-    """Check that the newest block of a backup is one of this chain, if this node has it."""
-    last = max((one for one in folder.stretches() if one.last <= head), default=None)
-    if last is None or last.last <= store.base():
+    """Check that a backup and this node agree on the newest block that both have."""
+    stretch = max((one for one in folder.stretches() if one.first <= head), default=None)
+    if stretch is None or (height := min(stretch.last, head)) <= store.base():
         return
-    *__, newest = folder.read(last)
-    if newest.block != store.block_bytes(last.last):
-        raise _other(folder, _("its block {last:,} is different", last=last.last))
+    stored = next(islice(folder.read(stretch), height - stretch.first, None))
+    if stored.block != store.block_bytes(height):
+        raise _other(folder, _("its block {last:,} is different", last=height))
 
 
 def _read_blocks(store: Store, stretch: BlockRange, on_height: OnHeight) -> Iterator[StoredBlock]:

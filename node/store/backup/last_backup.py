@@ -23,6 +23,7 @@ class LastBackup(msgspec.Struct, frozen=True):
         taken_until: the day of the newest of those that this directory has taken over. Another backup may
             have a newer one.
         never_received: the commitments of items that members have named, but that no backup has had.
+        signers: who would ratify a restart after its newest block, as an encoded policy; empty if unknown.
     """
 
     made_ms: int
@@ -34,6 +35,7 @@ class LastBackup(msgspec.Struct, frozen=True):
     sealed_since: date = date.min
     taken_until: date = date.min
     never_received: frozenset[bytes] = frozenset()
+    signers: bytes = b""
 
 
 def load_last_backup(config: Config) -> LastBackup | None:

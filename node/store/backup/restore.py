@@ -7,7 +7,10 @@ the state: that is the proof of everything, and needs every version of a contrac
 Cost: about 0.5 ms a block to check, 2 ms to execute, and as much again for ten transactions.
 """
 
+import shutil
 from collections.abc import Iterable, Iterator
+from contextlib import closing
+from itertools import pairwise
 from pathlib import Path
 from typing import Final, NamedTuple
 
@@ -31,7 +34,6 @@ from protocol.chain.transaction import decode_signed
 from protocol.chain.validators import EPOCH_BYTES_MAX, EpochRecord, read_epoch
 from protocol.errors import Rejected
 from protocol.light import Trust, cross_epoch, trust_genesis, verify_header
-from protocol.sync.snapshot import check_anchor
 from protocol.types import Hash32, Height
 
 BLOCKS_A_WRITE_MAX: Final = 64
@@ -51,19 +53,32 @@ class ProvedBlock(NamedTuple):
 
 
 class Start(NamedTuple):
-    """What the first block of a backup stands on: the founding, or a snapshot."""
+    """What the first block of a backup stands on: the founding, or a snapshot.
+
+    Args:
+        trust: in the epoch of `header`.
+        unconfirmed: as for `open_backup`.
+    """
 
     trust: Trust
     height: Height
     header: Header | None = None
     certificate: Certificate | None = None
+    unconfirmed: tuple[Hash32, ...] = ()
 
 
-def open_backup(folder: BackupFolder, genesis: Genesis, accepted: tuple[Hash32, ...] = ()) -> Start:
+def open_backup(
+    folder: BackupFolder,
+    genesis: Genesis,
+    accepted: tuple[Hash32, ...] = (),
+    unconfirmed: tuple[Hash32, ...] = (),
+) -> Start:
     """Find and prove what the first block of a backup stands on.
 
     Args:
         accepted: restarts of the chain that the operator accepted by hand.
+        unconfirmed: those of them that only the backup itself lists. Whoever can write to a backup could
+            forge a restart with new keys, so they count only if they keep to the validators before them.
 
     Raises:
         OperationError: backup.missing, snapshot.damaged, restart.not_accepted.
@@ -72,19 +87,30 @@ def open_backup(folder: BackupFolder, genesis: Genesis, accepted: tuple[Hash32, 
     if not height:
         if not folder.stretches():
             raise missing(folder)
-        return Start(trust_genesis(genesis, accepted), height)
+        return Start(trust_genesis(genesis, accepted), height, unconfirmed=unconfirmed)
     verified = open_snapshot(folder.snapshots, height, genesis, accepted)
     check_rows(verified, folder.snapshots)
     anchor = verified.anchor
-    trust = Trust(genesis.compute_hash(), check_anchor(genesis, anchor, accepted), accepted)
-    return Start(trust, height, anchor.header, anchor.certificate)
+    records = [genesis.epoch, *[seal.record for seal in anchor.seals]]
+    for previous, record in pairwise(records):
+        _check_confirmed(previous, record, unconfirmed)
+    trust = Trust(genesis.compute_hash(), records[anchor.header.epoch], accepted)
+    return Start(trust, height, anchor.header, anchor.certificate, unconfirmed)
 
 
-def walk_blocks(folder: BackupFolder, start: Start, above: int = 0) -> Iterator[ProvedBlock]:
+def _check_confirmed(previous: EpochRecord, record: EpochRecord, unconfirmed: tuple[Hash32, ...]) -> None:
+    if record.compute_hash() in unconfirmed and not set(record.validators) <= set(previous.validators):
+        check_accepted(record, ())
+
+
+def walk_blocks(
+    folder: BackupFolder, start: Start, above: int = 0, until: int | None = None
+) -> Iterator[ProvedBlock]:
     """Walk the blocks of a backup, each proved, up to the last one before a gap.
 
     Args:
         above: blocks up to this height are proved, but not yielded.
+        until: the walk ends at this height.
 
     Raises:
         OperationError: backup.damaged, restart.not_accepted.
@@ -92,13 +118,13 @@ def walk_blocks(folder: BackupFolder, start: Start, above: int = 0) -> Iterator[
     trust, height = start.trust, start.height
     header, certificate = start.header, start.certificate
     for stretch in folder.stretches():
-        if stretch.first > height + 1:
+        if stretch.first > height + 1 or height == until:
             return
         for at, stored in enumerate(folder.read(stretch), stretch.first):
             if at <= height:
                 continue
             try:
-                trust, restart = _cross(trust, header, certificate, stored)
+                trust, restart = _cross(trust, header, certificate, stored, start.unconfirmed)
                 block = decode_block(stored.block, lambda data: decode_signed(data, start.trust.genesis_hash))
                 certificate = decode_certificate(stored.certificate)
                 parent = start.trust.genesis_hash if header is None else header.compute_id()
@@ -110,21 +136,44 @@ def walk_blocks(folder: BackupFolder, start: Start, above: int = 0) -> Iterator[
             header, height = block.header, block.height
             if height > above:
                 yield ProvedBlock(block, certificate, restart)
+            if height == until:
+                return
+
+
+def check_reaches(folder: BackupFolder, start: Start, until: int | None) -> None:
+    """Verify the blocks of a backup, and check that a restore can end at a height, if one is given.
+
+    Raises:
+        OperationError: backup.height, and those of `walk_blocks`.
+    """
+    first = max(1, start.height)
+    end = until if until is not None and until >= first else None
+    last = max((one.block.height for one in walk_blocks(folder, start, until=end)), default=start.height)
+    if until is not None and not first <= until <= last:
+        raise OperationError(
+            "backup.height",
+            _("Nothing was restored: the backup cannot end at block {height:,}.", height=until),
+            _("it can end at a block from {first:,} to {last:,}.", first=first, last=last),
+            _("choose one of those, or another backup"),
+        )
 
 
 def _cross(
-    trust: Trust, header: Header | None, certificate: Certificate | None, stored: StoredBlock
+    trust: Trust,
+    header: Header | None,
+    certificate: Certificate | None,
+    stored: StoredBlock,
+    unconfirmed: tuple[Hash32, ...],
 ) -> tuple[Trust, EpochRecord | None]:
     """Go on to the epoch that begins with a block, if one does; return whether people began it."""
     if not stored.record or header is None or certificate is None:
         return trust, None
     record = read_epoch(codec.decode(stored.record, EPOCH_BYTES_MAX))
-    if record.number == trust.record.number:
-        return trust, None  # a snapshot of a seal knows it already
     restart = record if is_restart(header, record) else None
     if restart is not None:
         check_restart(header, trust.record, restart)
         check_accepted(restart, trust.accepted)
+        _check_confirmed(trust.record, restart, unconfirmed)
     return cross_epoch(trust, header, certificate, record), restart
 
 
@@ -135,15 +184,19 @@ def make_store(
     path: Path,
     on_height: OnHeight = lambda height: None,
     limit_bytes: int | None = None,
+    until: int | None = None,
 ) -> Height:
     """Make a database of a backup, or go on with one that was not finished; return its height.
 
     Args:
         limit_bytes: as for `Store.open`.
+        until: its last block, which `check_reaches` has found; None for the backup's last.
 
     Raises:
         OperationError: backup.damaged, restart.not_accepted, store.*, upgrade.missing.
     """
+    if path.exists() and not _is_begun(folder, start, path, limit_bytes, until):
+        shutil.rmtree(path)
     if not path.exists():
         if start.height:
             verified = open_snapshot(folder.snapshots, start.height, genesis, start.trust.accepted)
@@ -152,10 +205,22 @@ def make_store(
             found_store(path, genesis)
     store = Store.open(path, limit_bytes=limit_bytes)
     try:
-        execute(store, walk_blocks(folder, start, store.head().height), on_height)
+        execute(store, walk_blocks(folder, start, store.head().height, until), on_height)
         return store.head().height
     finally:
         store.close()
+
+
+def _is_begun(
+    folder: BackupFolder, start: Start, path: Path, limit_bytes: int | None, until: int | None
+) -> bool:
+    """Return whether an unfinished database ends with a block that this restore would write too."""
+    with closing(Store.open(path, limit_bytes=limit_bytes)) as store:
+        head = store.head()
+    if head.height <= start.height:
+        return head.height == start.height
+    found = next(walk_blocks(folder, start, head.height - 1, until), None)
+    return found is not None and found.block.id == head.block_id
 
 
 def execute(store: Store, blocks: Iterable[ProvedBlock], on_height: OnHeight) -> None:

@@ -1,4 +1,6 @@
-"""The receipts of the tills (version 3): one for each cash deposit, numbered without gaps.
+"""The receipts of the tills (version 3): one for each cash deposit, numbered in sequence.
+
+Only a restart of the chain leaves a gap in the numbers.
 
 Every deposit is posted to its till when the cash is received, also one that waits for a second count. So the
 journal of the till's account (class 1020) has all cash of a day, and `list_receipts` says whose it was.
@@ -7,6 +9,7 @@ The contract `teller` numbers withdrawals and transfers in the same series, and 
 
 from bisect import bisect_left
 from collections.abc import Iterator
+from itertools import takewhile
 from typing import Annotated, Any, Final, TypeAlias
 
 from protocol.contracts.assets.records import ID
@@ -98,12 +101,21 @@ _TILL_KEY: Final = (data_key("teller", 20), uint_key("asset", 32))
 RECEIPT_KEY: Final = (*_TILL_KEY, uint_key("receipt", 32))
 RECEIPTS: Final = Table(ID, 20, "receipt", RECEIPT_KEY, Receipt, (BY_SLIP, PENDING, UNDONE))
 RECEIPT_COUNTERS: Final = Table(ID, 24, "receipt_counter", _TILL_KEY, ReceiptCounter)
+_UNUSED_TILL: Final = RECEIPT_COUNTERS.key(bytes(20), 0)
+"""The counter with which a till begins. Only a restart writes it, and reading it counts no gas."""
 
 
 def count_receipts(view: View, teller: Address, asset: int) -> int:
-    """Return the number of a till's newest receipt, or 0."""
+    """Return the number of a till's newest receipt, or 0. After a restart, it is the last one skipped."""
     row = RECEIPT_COUNTERS.get(view, RECEIPT_COUNTERS.key(teller, asset))
+    row = row or RECEIPT_COUNTERS.peek(view, _UNUSED_TILL)
     return 0 if row is None else row.receipts
+
+
+def skip_numbers(view: View, skip: int) -> None:
+    """Advance the series of every till, including those that have no receipt yet."""
+    for key, row in {_UNUSED_TILL: ReceiptCounter(0), **dict(RECEIPT_COUNTERS.scan(view))}.items():
+        RECEIPT_COUNTERS.put(view, key, ReceiptCounter(row.receipts + skip))
 
 
 def take_number(view: View, teller: Address, asset: int) -> ReceiptId:
@@ -113,10 +125,16 @@ def take_number(view: View, teller: Address, asset: int) -> ReceiptId:
     return receipt
 
 
+def has_receipt(view: View, receipt: ReceiptId) -> bool:
+    """Return whether a till has issued a number."""
+    is_reached = 0 < receipt.receipt <= count_receipts(view, receipt.teller, receipt.asset)
+    return is_reached and RECEIPTS.get(view, receipt.key) is not None
+
+
 def get_receipt(view: View, receipt: ReceiptId) -> Receipt:
     """Return a receipt that is known to exist."""
     row = RECEIPTS.get(view, receipt.key)
-    assert row is not None, "receipts have no gaps, and are never deleted"
+    assert row is not None, "receipts are never deleted"
     return row
 
 
@@ -131,11 +149,15 @@ def list_indexed(view: View, index: Index, *parts: bytes | int) -> Iterator[Rece
         yield ReceiptId(teller, asset, number)
 
 
-def list_receipts(view: View, teller: Address, asset: int, day: int) -> range:
+def list_receipts(view: View, teller: Address, asset: int, day: int) -> list[int]:
     """Return the numbers of the receipts that a till issued on a day."""
-    numbers = range(1, count_receipts(view, teller, asset) + 1)
+
+    def walk_from(number: int) -> Iterator[tuple[bytes, Receipt]]:
+        return RECEIPTS.scan(view, teller, asset, start=RECEIPTS.key(teller, asset, number))
 
     def find_day(number: int) -> int:
-        return get_receipt(view, ReceiptId(teller, asset, number)).day
+        return next((row.day for _, row in walk_from(number)), day)
 
-    return numbers[bisect_left(numbers, day, key=find_day) : bisect_left(numbers, day + 1, key=find_day)]
+    first = bisect_left(range(count_receipts(view, teller, asset) + 1), day, key=find_day)
+    rows = takewhile(lambda found: found[1].day <= day, walk_from(first))
+    return [int(RECEIPTS.parts(key)[2]) for key, _ in rows]

@@ -211,12 +211,13 @@ def _cancel(ctx: Context, *, is_return: bool) -> bool:
     if is_return is not (pending.change.engine == EngineKind.RAFT and _runs_bft(ctx)):
         fail(RegistryError.WAY_BACK, "registry.cancel", None, pending.change.engine)
     check_may_cancel(ctx, decided_by_members=pending.by_members)
-    _clear(ctx.view)
+    clear_change(ctx.view)
     ctx.emit(EpochCancelled(pending.change.seal_height))
     return True
 
 
-def _clear(view: View) -> None:
+def clear_change(view: View) -> None:
+    """Forget the scheduled change of epoch, if there is one."""
     PENDING.delete(view, PENDING.key())
     for key, _ in list(NEXT.scan(view)):
         NEXT.delete(view, key)
@@ -249,7 +250,7 @@ def take_seal(view: View, height: Height, time: Seconds, record: EpochRecord) ->
     if pending is None or height < pending.change.seal_height or time < pending.change.not_before:
         return None
     validators = _list_next(view)
-    _clear(view)
+    clear_change(view)
     return EpochRecord(
         EpochNumber(record.number + 1),
         EngineKind(pending.change.engine),

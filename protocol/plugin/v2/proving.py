@@ -9,7 +9,7 @@ from typing import Annotated, Final, TypeAlias
 from protocol import codec
 from protocol.chain.block import HEADER_BYTES_MAX, Header, decode_header
 from protocol.chain.certificate import CERTIFICATE_BYTES_MAX, decode_certificate
-from protocol.chain.restart import check_restart
+from protocol.chain.restart import check_restart, is_subset_restart
 from protocol.chain.validators import EpochRecord, read_epoch
 from protocol.errors import Rejected
 from protocol.light import Trust, verify_header
@@ -63,13 +63,16 @@ def check_header(view: View, chain: bytes, epoch: bytes, signed: SignedHeader) -
 
 
 def check_restarted(view: View, chain: bytes, epoch: bytes, last: SignedHeader, later: SignedHeader) -> bool:
-    """Return whether some validators of an epoch have gone on alone above one of its headers."""
+    """Return whether some validators of an epoch have gone on alone above one of its headers.
+
+    Only a subset restart is proof of that. Anybody could sign blocks under a record that names new keys.
+    """
     try:
         (header, previous), (_, record) = _verify(view, chain, last), _verify(view, chain, later)
         check_restart(header, previous, record)
     except Rejected:
         return False
-    return header.epoch_hash == epoch
+    return header.epoch_hash == epoch and is_subset_restart(header, record)
 
 
 def check_entry(view: View, root: bytes, key: bytes, value: bytes | None, proof: bytes) -> bool:

@@ -4,6 +4,7 @@ import base64
 import binascii
 from collections.abc import Iterator
 from contextlib import suppress
+from itertools import islice
 from typing import Annotated, Any, Final
 
 import msgspec
@@ -67,6 +68,7 @@ from protocol.contracts.treasury.rules import TreasuryRules
 from protocol.contracts.treasury.years import get_calendar
 from protocol.crypto import sha256
 from protocol.params import ARGUMENT_LIST_ITEMS_MAX
+from protocol.vm.tables import Table
 from protocol.vm.view import View
 
 ENTRIES_LISTED_MAX: Final = 300
@@ -275,14 +277,14 @@ async def list_entries(call: Call, params: AssetParams) -> EntryLists:
             treasury.LINES.parts(key)[0]: row for key, row in treasury.LINES.scan(view) if row.fund in funds
         }
         entries, payments = (
-            BOOKING_COUNTER.get_count(view, "bookings"),
-            treasury.COUNTER.get_count(view, "payments"),
+            _list_newest(view, BOOKINGS, BOOKING_COUNTER.get_count(view, "bookings")),
+            _list_newest(view, treasury.PAYMENTS, treasury.COUNTER.get_count(view, "payments")),
         )
         running = get_calendar(view).compute_year(books.last_day)
         return EntryLists(
             list(_list_entries(call, view, asset, entries)),
-            list(_list_payments(call, view, lines, payments)),
-            max(entries, payments) <= ENTRIES_LISTED_MAX,
+            list(_list_payments(call, lines, payments)),
+            max(len(entries), len(payments)) <= ENTRIES_LISTED_MAX,
             [LedgerAccount(one, tr(CLASS_NAMES[one]), None) for one in sorted(GENERAL_CLASSES)],
             [
                 BudgetLine.of(row, line=number)
@@ -320,11 +322,12 @@ async def get_vouchers(call: Call, params: VouchersParams) -> list[Voucher]:
     return found
 
 
-def _count_down(newest: int) -> range:
-    return range(newest, max(newest - ENTRIES_LISTED_MAX, 0), -1)
+def _list_newest(view: View, table: Table[Any], newest: int) -> list[tuple[int, Any]]:
+    """List the records that are shown, newest first, and one more if there is one."""
+    return list(islice(table.scan_down(view, newest), ENTRIES_LISTED_MAX + 1))
 
 
-def _list_entries(call: Call, view: View, asset: int, newest: int) -> Iterator[ListedEntry]:
+def _list_entries(call: Call, view: View, asset: int, rows: list[tuple[int, Any]]) -> Iterator[ListedEntry]:
     tr = Translator(call.language)
     names = list_sub_accounts(view, asset, tr)
 
@@ -333,9 +336,8 @@ def _list_entries(call: Call, view: View, asset: int, newest: int) -> Iterator[L
         name = names.get((side.class_, side.sub)) or name_class(side.class_, tr)
         return LedgerAccount(side.class_, name, holder, side.sub)
 
-    for number in _count_down(newest):
-        row = BOOKINGS.get(view, BOOKINGS.key(number))
-        if row is not None and row.entry.asset == asset:
+    for number, row in rows[:ENTRIES_LISTED_MAX]:
+        if row.entry.asset == asset:
             yield ListedEntry.of(
                 row.entry,
                 number=number,
@@ -349,11 +351,10 @@ def _list_entries(call: Call, view: View, asset: int, newest: int) -> Iterator[L
 
 
 def _list_payments(
-    call: Call, view: View, lines: dict[int, treasury.Line], newest: int
+    call: Call, lines: dict[int, treasury.Line], rows: list[tuple[int, Any]]
 ) -> Iterator[ListedPayment]:
-    for number in _count_down(newest):
-        row = treasury.PAYMENTS.get(view, treasury.PAYMENTS.key(number))
-        if row is not None and row.line in lines:
+    for number, row in rows[:ENTRIES_LISTED_MAX]:
+        if row.line in lines:
             yield ListedPayment.of(
                 row,
                 number=number,

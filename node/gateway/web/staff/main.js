@@ -16,6 +16,7 @@ import { lock, startGuarding } from './lock.js';
 import { explainRefusal } from './parts.js';
 import { forgetSearches, loadWanted, refreshNameless, refreshPeople } from './people.js';
 import { loadAccess } from './reports/access.js';
+import { loadRestart, viewRestart } from './restart.js';
 import { SCREENS, mayOpen } from './screens.js';
 import { loadDateWarning } from './moved_dates.js';
 import { addStaffTexts } from './texts.js';
@@ -47,6 +48,7 @@ const isSignedIn = () => Boolean(visit.proof && user.address);
 // A route that the menu lacks is still tried, so that links work; the gateway decides what may be read.
 function findRoute() {
   const route = location.hash.slice(1);
+  if (route === 'restart') return route;
   if (!isSignedIn()) return route.startsWith('link') ? route : 'sign-in';
   if (isUnconfirmed()) {
     if (route !== 'keys') location.replace('#keys'); // so that it stays open after going back
@@ -70,6 +72,7 @@ function content() {
   const { name, data, problem, isLoaded } = shown;
   if (problem) return [h('h1', t('stopped')), refusal(problem, button(t('again'), renew))];
   if (!isLoaded) return h('div.waiting', h('i'), h('i'));
+  if (name === 'restart') return guarded(() => viewRestart(data));
   if (!isSignedIn()) return entrance();
   if (name === 'no-office') return [h('h1', t('staff.noOffice')), h('p', t('staff.noOffice.note'))];
   return guarded(() => MODULES[name].view(data));
@@ -127,7 +130,8 @@ async function load() {
   if (user.hasDirectory) refreshNameless();
   if (findRoute() !== shown.route) turnTo(findRoute());
   const screen = shown;
-  const [data] = await Promise.all([MODULES[screen.name]?.load(screen.rest), loadExtras()]);
+  const loadScreen = screen.name === 'restart' ? loadRestart : MODULES[screen.name]?.load;
+  const [data] = await Promise.all([loadScreen?.(screen.rest), loadExtras()]);
   Object.assign(screen, { data, problem: null, isLoaded: true });
   build(); // to learn which names it needs, so that they are there when it is first drawn
   await loadWanted();

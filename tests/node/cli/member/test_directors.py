@@ -1,5 +1,6 @@
 """The board changes by key cards until it is elected, and whoever sits on it then can ratify a restart."""
 
+import shutil
 from dataclasses import replace
 from itertools import combinations
 from pathlib import Path
@@ -7,19 +8,22 @@ from pathlib import Path
 import pytest
 
 from node.backoffice.founding.cards import BOARD, OFFICER
+from node.cli.operator.restart_outlook import judge_restart, read_signers
 from node.client.restart_file import describe_restart, read_restart, sign_restart
 from node.common.config import Config
 from node.common.errors import OperationError
 from node.common.failure import Exit
 from node.daemon.admin import restart as restarting
 from protocol.chain.validators import EngineKind
+from protocol.p256 import SCHEME_DEVICE, SCHEME_PASSKEY
 from protocol.params import POLICY_LEAVES_MAX
 from tests.node.backoffice.founding.folders import person_card
 from tests.node.cli.member.founded_shell import StoredCoop, Town, found, key_of, open_town
 from tests.node.cli.operator.test_board_signing import _KeptOpen
+from tests.protocol.browser_keys import BrowserKey
 from tests.protocol.founded import DAY, TERM, c
 from tests.protocol.ledger_world import person
-from tests.protocol.officer_keys import set_keys
+from tests.protocol.officer_keys import any_of, set_keys
 
 
 def write_card(name: str, purpose: str = BOARD) -> str:
@@ -42,7 +46,9 @@ def propose_restart(tmp_path, monkeypatch):
     def propose(town: Town) -> Path:
         monkeypatch.setattr(restarting, "open_store", lambda _: _KeptOpen(town.chain.store))
         config = Config(tmp_path / "node")
-        record, _ = restarting.propose_restart(tmp_path / "board", config, EngineKind.RAFT, ("north",))
+        record, _ = restarting.propose_restart(
+            tmp_path / "board", config, restarting.Choice(EngineKind.RAFT, ("north",))
+        )
         (file := tmp_path / "restart.bin").write_bytes(record.encode())
         return file
 
@@ -187,3 +193,62 @@ def test_without_directors_the_supervisors_ratify_and_without_them_the_staff(tow
         coop.do(person(name), c("members.revoke_role", person(name), role))
     groups = list_ratifying(town, propose_restart(town), ("d0", "m0", "m4", "till", "reg", "bank"))
     assert groups == {("till", "reg", "bank")}, "three of the four who remain"
+
+
+def test_a_board_on_passkeys_and_browser_keys_ratifies_through_a_gateway(town, propose_restart):
+    keys = [BrowserKey(scheme, n) for n, scheme in enumerate([SCHEME_PASSKEY] * 2 + [SCHEME_DEVICE], 1)]
+    for director, key in zip(town.coop.directors, keys, strict=False):
+        set_keys(town.coop, director, any_of(key.public_key))
+    file, call = propose_restart(town), town.gateway.call
+    digest = read_restart(file).compute_digest()
+
+    def send(signature):
+        answer = call("chain_signRestart", signature="0x" + signature.hex())
+        return answer["approvals"] if "approvals" in answer else answer["data"]["slug"]
+
+    assert call("chain_getRestart") is None and send(keys[0].sign(digest)) == "restart.not_asked"
+    town.gateway.service.restart_file, town.daemon.is_up = file, False
+    for unfit in (
+        BrowserKey(SCHEME_PASSKEY).sign(digest),
+        keys[0].sign(bytes(32)),
+        keys[0].sign(digest, flags=0x01),
+        keys[0].sign(digest, rest=b'https://a.example","crossOrigin":true}'),
+        b"",
+    ):
+        assert send(unfit) == "restart.not_asked"
+    assert [send(key.sign(digest)) for key in (keys[0], keys[0], keys[1])] == [1, 1, 2]
+    assert not is_applied(town, read_restart(file))
+    assert send(keys[2].sign(digest)) == 3 and call("chain_getRestart")["isRatified"]
+    assert is_applied(town, read_restart(file))
+
+
+def test_caretakers_ratify_for_directors_who_have_only_their_letters(tmp_path, monkeypatch, propose_restart):
+    for town in open_town(found(tmp_path / "new", is_staffed=True, form=2), tmp_path, monkeypatch):
+        coop = town.coop
+        coop.elect("supervisors", [person("m4"), person("m5")])
+        for director in coop.directors[:3]:
+            set_keys(coop, director, (2, ((0, key_of(f"{director}").public_key, 1), (2, "desk", 1))))
+        groups = list_ratifying(town, propose_restart(town), ("d3", "d4", "m4", "m5"))
+        assert groups == {("m4", "m5")}
+
+
+def test_a_backup_is_reported_once_todays_board_could_not_restart_from_it(town, tmp_path):
+    coop, config = town.coop, Config(tmp_path / "node")
+    signers = read_signers(town.chain.store)
+
+    def judge():
+        config.home.mkdir(exist_ok=True)
+        shutil.copytree(town.chain.path, config.store_path, dirs_exist_ok=True)
+        finding = judge_restart(config, 7, signers)
+        return finding.level.value, finding.what
+
+    assert "It is not known" in judge_restart(config, 7).what
+    set_keys(coop, person("d0"), any_of(person("d0"), person("second device")))
+    for name in ("d1", "d2"):
+        set_keys(coop, person(name), any_of(person(f"new phone of {name}")))
+        coop.members = [one for one in coop.members if one != person(name)]
+    assert judge() == ("fine", "Today's board could restart the co-op from this backup.")
+    coop.do(person("d3"), c("members.revoke_role", person("d3"), "board"))
+    assert judge() == ("warning", "This backup and today's board could not bring the co-op back.")
+    signers = read_signers(town.chain.store)
+    assert judge()[0] == "fine"

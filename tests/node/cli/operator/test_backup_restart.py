@@ -14,6 +14,7 @@ from node.cli.session import session
 from node.cli.terminal import Terminal
 from node.common.config import CONSENSUS_KEY, NODE_KEY, load
 from node.common.errors import OperationError
+from node.daemon.consensus.signer import Signer
 from node.store.backup.folder import BackupFolder
 from node.store.executor import Executor
 from node.store.snapshots import create_snapshot
@@ -35,7 +36,7 @@ def chain(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> SmallChain:
     (chain.home / "coopd.toml").write_text(SETTINGS)
     keys = Keyring(chain.home / "keys")
     keys.save(NODE_KEY, chain.operators[0].node_key, None)
-    keys.create(CONSENSUS_KEY, None)
+    keys.save(CONSENSUS_KEY, chain.operators[0].consensus_key, None)
     (tmp_path / "secret").write_text("correct horse\n")
     monkeypatch.chdir(tmp_path)
     monkeypatch.setattr(session, "home", chain.home)
@@ -49,6 +50,7 @@ def restart_and_back_up(chain: SmallChain, *, from_snapshot: bool = False) -> st
     restart = restart_at(chain, 2)
     record_hash = "0x" + restart.record.compute_hash().hex()
     chain.store.close()
+    Signer.create(load(chain.home).guard_path, restart.record.validators[0].consensus_key)
     Path("restart").write_bytes(replace(restart, signatures=()).encode())
     with pytest.raises(OperationError, match="not signed"):
         apply(Path("restart"), accept=record_hash)

@@ -95,7 +95,7 @@ class Office:
 
     def propose_restart(self, board):
         keep = (self.chain.executor.record.validators[0].operator,)
-        return restarting.propose_restart(board, self.config, EngineKind.RAFT, keep)[0]
+        return restarting.propose_restart(board, self.config, restarting.Choice(EngineKind.RAFT, keep))[0]
 
     def sign_restart(self, record, *folders):
         file = self.folder / "restart"

@@ -90,4 +90,22 @@ export const TEXTS = {
     'The list is too long.\nAt most 10,000 rows can be printed or exported at once.\nChoose a shorter period or a filter.',
   'no.staff.needs_passkey':
     'The back office needs a passkey.\nThis computer signs with a browser key, which anybody at the keyboard can use.\nChoose “Link this computer” to create a passkey.',
+
+  'restart.title': 'Restart the ledger',
+  'restart.none': 'No restart is waiting for signatures at this server.',
+  'restart.time': 'The books continue from',
+  'restart.height': 'Last block that is kept',
+  'restart.validators': 'Operators from then on',
+  'restart.engine': 'Consensus engine',
+  'restart.skip': 'Numbers that are left unused',
+  'restart.signed': 'Signatures',
+  'restart.count': '{n} of {needed}',
+  'restart.warning':
+    'Everything recorded after that time is given up. Sign only if the board has decided on this restart, and each of these operators has confirmed the restart code to you.',
+  'restart.passkey': 'Sign with a passkey',
+  'restart.browserKey': 'Sign as {who} (key {code})',
+  'restart.spare': 'Sign with the spare code',
+  'restart.ratified': 'The restart has enough signatures. Tell the operators, and publish the restart code to all members.',
+  'no.restart.other':
+    'This restart cannot be signed here.\nIt does not match the block or the co-op that this server shows.\nAsk the operator to propose it again.',
 };

@@ -87,4 +87,20 @@ export const TEXTS = {
   'no.staff.longList': '列表太长。\n一次最多打印或导出 10,000 行。\n请缩短期间或加上筛选条件。',
   'no.staff.needs_passkey':
     '业务后台需要通行密钥。\n这台电脑用的是浏览器密钥，谁坐在电脑前都能使用。\n请选择“关联这台电脑”，创建通行密钥。',
+
+  'restart.title': '重启账本',
+  'restart.none': '这台服务器上没有待签名的重启。',
+  'restart.time': '账目从这个时间接续',
+  'restart.height': '保留的最后一个区块',
+  'restart.validators': '此后的运营方',
+  'restart.engine': '共识方式',
+  'restart.skip': '跳过不用的编号数',
+  'restart.signed': '签名',
+  'restart.count': '已有 {n} 个，需要 {needed} 个',
+  'restart.warning': '这个时间之后的记录将全部放弃。请确认理事会已决定重启，且每家运营方都向您核对过重启校验码，再签名。',
+  'restart.passkey': '用通行密钥签名',
+  'restart.browserKey': '以{who}的身份签名（密钥 {code}）',
+  'restart.spare': '用备用码签名',
+  'restart.ratified': '签名已经足够。请通知运营方，并向全体社员公布重启校验码。',
+  'no.restart.other': '不能在这里签署这次重启。\n它与服务器显示的区块或合作社不符。\n请运营方重新提出。',
 };

@@ -1,17 +1,21 @@
 """The validators of a proposed epoch, and the rules of the registry that would refuse it.
 
-From what `chain_getMigration` and `chain_getEvidence` answered alone: nothing is asked or sent here, so a
+From what `chain_getMigration` and `chain_getEvidence` answered alone: nothing is sent here, so a
 refusal names operators and numbers before anything is signed. The chain checks all of it again.
 """
 
 import shlex
 import time
+from collections.abc import Collection
 from typing import Any, Final
 
-from node.client.json_values import from_hex
+from node.client.instructions import list_calls
+from node.client.json_values import from_hex, to_hex
+from node.client.rpc import RpcClient
 from node.common.failure import Exit, Failure
 from node.common.i18n.message import Message, _, join_messages
 from node.common.i18n.shared_messages import NOBODY
+from node.common.journal.memo_text import format_line
 from protocol.addresses import format_address
 from protocol.chain.validators import EngineKind
 from protocol.codec import Value
@@ -295,6 +299,38 @@ def list_suspended(evidence: dict[str, Any], chosen: list[dict[str, Any]]) -> li
                 )
             )
     return found
+
+
+def warn_of_disconnected(answer: dict[str, Any], consensus_keys: Collection[str]) -> list[Message]:
+    """Warn if validators of a proposed epoch have no link to the node that answered.
+
+    A declaration of readiness outlasts its node by days, and the chain cannot know who is running.
+    """
+    chosen = [one for one in answer["ready"] if one["consensusKey"] in consensus_keys]
+    names = sorted(format_line(one["operator"]) for one in chosen if one.get("isConnected") is False)
+    text = _(
+        "Warning: this gateway's node is not connected to {names}. If too few validators of the next epoch "
+        "are running, the ledger will stop."
+    )
+    return [text(names=join_messages(names))] if names else []
+
+
+def warn_of_disconnected_in(client: RpcClient, program: bytes) -> list[Message]:
+    """Do the same for the changes of epoch in a stored program."""
+    changes = [(one.contract, one.id) for one in (epochs.propose, epochs.return_to_raft)]
+    keys = [
+        to_hex(key)
+        for call in list_calls(program or None)
+        if isinstance(call, tuple) and call[:2] in changes
+        for key in _list_bytes(call)
+    ]
+    return warn_of_disconnected(client.call("chain_getMigration"), keys) if keys else []
+
+
+def _list_bytes(value: Value) -> list[bytes]:
+    if isinstance(value, tuple):
+        return [found for item in value for found in _list_bytes(item)]
+    return [value] if isinstance(value, bytes) else []
 
 
 def list_taken_over(taken: list[int], *, is_return: bool) -> list[Failure]:

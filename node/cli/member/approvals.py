@@ -20,6 +20,7 @@ from node.client.describe.officer_names import OfficerNames
 from node.client.filing import HELD_BACK
 from node.client.instructions import list_calls
 from node.client.json_values import from_hex
+from node.client.next_epoch import warn_of_disconnected_in
 from node.client.proven.items import check_name, make_checked_approval
 from node.common.failure import Exit, Failure, slug_of
 from node.common.i18n.duties import say_duty
@@ -200,6 +201,7 @@ def _decide(
     lines = _describe(actor, OfficerNames(actor.words), item)
     if make_call is make_checked_approval:
         lines += describe_reviews_in(actor, from_hex(item["program"]), to_sign=True)
+        lines += map(tr, warn_of_disconnected_in(actor.client, from_hex(item["program"])))
         lines += describe_reversals_in(actor, from_hex(item["program"]))
     lines.append(said)
     show_receipt(act(actor, (call,), dry_run=dry_run, said="\n".join(lines)), actor.words)

@@ -24,6 +24,7 @@ from node.client.next_epoch import (
     make_cancellation,
     make_change,
     read_delay,
+    warn_of_disconnected,
 )
 from node.client.parameters import check_value, find_row, format_row
 from node.client.profile import is_address
@@ -100,6 +101,8 @@ def change(
     chosen = list_chosen(answer, tuple([one["consensusKey"] for one in added]), (*remove, *new_key))
     target, evidence = engine or was, actor.client.call("chain_getEvidence")
     check_change(answer, evidence, target, chosen, is_today=False)
+    for warning in warn_of_disconnected(answer, [one["consensusKey"] for one in chosen]):
+        session.terminal.note(tr(warning))
     if is_return(answer, target):
         session.terminal.warn(
             tr(

@@ -27,6 +27,7 @@ from node.client.next_epoch import (
     make_cancellation,
     make_change,
     read_delay,
+    warn_of_disconnected,
 )
 from node.client.rpc import RpcClient
 from node.common.failure import Exit
@@ -133,6 +134,8 @@ def decide(
         session.terminal.note(
             tr("  {operator:<10} consensus key {key}", operator=one["operator"], key=one["consensusKey"][2:])
         )
+    for warning in warn_of_disconnected(answer, [one["consensusKey"] for one in chosen]):
+        session.terminal.note(tr(warning))
     if is_return(answer, engine):
         session.terminal.note(
             tr(
@@ -234,6 +237,7 @@ def migrate_dry_run(
     seal = answer["height"] + 1 + answer["delayBlocks"]
     waits = answer["returnSeconds"] if is_return(answer, engine) else 0
     lines = _trial_lines(rows, answer, seal, waits)
+    lines += map(tr, warn_of_disconnected(answer, [one["consensusKey"] for one in chosen]))
     lines += [tr("refused     {why}\n            {do}", why=one.why, do=one.do) for one in obstacles]
     lines.append(
         tr("The change would be refused now.")

@@ -8,6 +8,8 @@ a proof proves is checked by the reader (`protocol/light.py`), not here.
 from typing import Any
 
 from node.client.json_values import to_hex
+from node.common.ipc.messages import AskNetwork, Network
+from node.common.rpc_errors import RpcFailure
 from node.gateway.dispatch import Method, NoParams
 from node.gateway.methods.contracts import read_query_at
 from node.gateway.methods.param_types import HeightParam, Limit, Params
@@ -46,7 +48,7 @@ class PendingForm(Form):
 
 class ReadyForm(Form):
     """One who could take part in a next epoch: it had the chain to `height`, and its word counts for
-    `blocks_left` more."""
+    `blocks_left` more. `is_connected`: to this gateway's node; nil while that node does not answer."""
 
     operator: str
     consensus_key: str
@@ -56,6 +58,7 @@ class ReadyForm(Form):
     height: int
     blocks_left: int
     is_validator: bool
+    is_connected: bool | None
 
 
 class SealPlace(Form):
@@ -123,7 +126,7 @@ async def get_migration(call: Call, params: NoParams) -> Migration:
         parameters = read_query_at(call, state, call.height, query_parameters.question())
         ready = read_query_at(call, state, call.height, query_ready.question(after=None))
     values = {parameter.name: parameter.value for parameter in parameters}
-    counts_blocks = values[READY_BLOCKS.name]
+    counts_blocks, connected = values[READY_BLOCKS.name], await _list_connected(call) if ready else None
     return Migration(
         call.height,
         _time(call) * 1_000,
@@ -132,7 +135,7 @@ async def get_migration(call: Call, params: NoParams) -> Migration:
         counts_blocks,
         epoch_form(record),
         None if pending is None else _pending_form(call, pending),
-        [_ready_form(call, record, counts_blocks, row) for row in ready],
+        [_ready_form(call, record, counts_blocks, row, connected) for row in ready],
         [_item(call, number) for number in range(max(0, record.number + 1 - HISTORY_MAX), record.number + 1)],
     )
 
@@ -173,7 +176,19 @@ def _pending_form(call: Call, pending: ChangeAnswer) -> PendingForm:
     )
 
 
-def _ready_form(call: Call, record: EpochRecord, counts_blocks: int, row: ReadyAnswer) -> ReadyForm:
+async def _list_connected(call: Call) -> list[bytes] | None:
+    """List the keys of this node and of those that it has a link to; None if it does not answer."""
+    try:
+        answer = await call.service.query(AskNetwork())
+    except RpcFailure:
+        return None
+    assert isinstance(answer, Network)
+    return [one.node_key for one in answer.nodes if one.is_connected]
+
+
+def _ready_form(
+    call: Call, record: EpochRecord, counts_blocks: int, row: ReadyAnswer, connected: list[bytes] | None
+) -> ReadyForm:
     ready = row.record
     # A proposal of the next block would still count it at this age.
     left = ready.synced_height + counts_blocks - call.height
@@ -184,6 +199,7 @@ def _ready_form(call: Call, record: EpochRecord, counts_blocks: int, row: ReadyA
         height=ready.synced_height,
         blocks_left=max(0, left),
         is_validator=record.index_of(row.consensus_key) is not None,
+        is_connected=None if connected is None else ready.node_key in connected,
     )
 
 

@@ -46,6 +46,20 @@ def get_coming(town: Town, name: str):
     return next(row["next"] for row in town.json("m4", "network")["parameters"] if row["name"] == name)
 
 
+def test_filer_and_approvers_are_warned_of_a_validator_that_is_not_connected(town):
+    let_join(town, "east")
+    declare_ready(town.coop, "north", "node", "validator")
+    warning = "not connected to east. If too few validators"
+    filed = town.run("d0", "-y network change --add east").text
+    assert warning in filed
+    number = town.json("d1", "approvals")[0]["item"]
+    assert warning in town.ok("d1", f"-y approvals approve {number}")
+    assert {one["operator"]: one["isConnected"] for one in town.json("m4", "network")["ready"]} == {
+        "east": False,
+        "north": True,
+    }
+
+
 def test_one_director_only_files_a_parameter_and_a_majority_decides_it(town):
     number = town.file("d0", "network parameter ready_blocks 2000")
     assert town.run("d0", f"-y approvals approve {number}").code == Exit.REFUSED

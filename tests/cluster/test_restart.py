@@ -136,3 +136,31 @@ def test_the_chain_goes_on_with_who_is_left(net: LocalNet, tmp_path: Path) -> No
     assert_same_chain(net, {tx: (height, index) for tx, height, index in (before, after, again)})
     net.stop()
     assert_sound(net)
+
+
+def test_a_change_to_a_validator_that_has_failed_is_warned_of_and_repaired(
+    net: LocalNet, tmp_path: Path
+) -> None:
+    left, leaving, failed = (net.node(name) for name in ("n1", "n2", "n3"))
+    for node in (left, failed):
+        coopd("validator", "ready", home=Path(node.home))
+    faults.kill(failed)
+    wait_until(lambda: (status := left.status()) and status.peers == 1, "the loss to be noticed")
+    change = ("--engine", "raft", "--remove", leaving.name, "--board", str(net.board_home), "--yes")
+    decided = coopd("consensus", "migrate", "propose", *change, home=Path(left.home))
+    assert "not connected to n3" in decided.stderr
+    wait_until(lambda: all(node.status().epoch == 1 for node in (left, leaving)), "the seal")
+    for node in (left, leaving):
+        faults.kill(node)
+
+    record_hash, seal = restart_chain(net, left, tmp_path / "restart")
+    net.restart(left)
+    wait_ready(net, left.name)
+    coop("verify", "chain", "--accept-restart", record_hash, home=net.member_home)
+    paid = pay(net)
+    assert paid[1] > seal
+    accept(leaving, record_hash)  # It has the record that the seal named.
+    net.restart(leaving)
+    wait_until(lambda: height_of(leaving) >= paid[1], "the other node to follow over the restart")
+    net.stop()
+    assert_sound(net)

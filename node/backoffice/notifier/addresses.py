@@ -92,7 +92,7 @@ class Addresses:
         old = book.find_subscriber(account)
         language = old.contact.language if old else self._settings.language
         changes = file["changes"] if self._settings.from_directory and not book.is_turned_off(account) else ()
-        for change in [one for one in changes if sender.now - one["time"] < CHANGE_SECONDS]:
+        for change in [one for one in changes if sender.block_time - one["time"] < CHANGE_SECONDS]:
             for to in _list_contacts(change["old"], self._settings.channels, language):
                 letter = write_contact_change(secrets.token_hex(16), to, sender)
                 name = f"contacts {change['commitment'][2:18]}: {to.channel}"

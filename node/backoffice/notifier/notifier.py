@@ -83,7 +83,7 @@ class Notifier:
         self._read_lists(stale)
         is_busy = all(self._send_next() for _ in range(ROUND_LETTERS))
         with self._book.db:
-            self._book.forget_addressed(self._sender.now)
+            self._book.forget_addressed(self._sender.block_time)
         return lags or has_answered or is_busy or len(stale) == ACCOUNTS_MAX
 
     def check_health(self) -> Health:
@@ -100,7 +100,10 @@ class Notifier:
         setup = self._gateway.call("page_getSetup")
         changes = self._gateway.call("notify_getChanges", after=self._height)
         choose_vocabulary(setup["chineseWords"])
-        self._sender = Sender(setup["name"], changes["now"], setup["utcOffset"], self._settings.page)
+        block_time = changes.get("blockTime", changes["now"])  # An older gateway does not tell it.
+        self._sender = Sender(
+            setup["name"], changes["now"], setup["utcOffset"], self._settings.page, block_time
+        )
         is_quiet = self._settings.is_quiet((changes["now"] + setup["utcOffset"]) // 60 % (24 * 60))
         # A node that lags would call for what is paid.
         self._last_rank = Rank.URGENT if is_quiet or not setup["isLive"] else max(Rank)

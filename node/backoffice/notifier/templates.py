@@ -31,12 +31,17 @@ class Notification(NamedTuple):
 
 
 class Sender(NamedTuple):
-    """The co-op, its time in Unix seconds, and the URL of its web app if the settings name one."""
+    """The co-op, its time in Unix seconds, and the URL of its web app if the settings name one.
+
+    Args:
+        block_time: of the newest block. It says what is too old to be sent, since `now` rests on one clock.
+    """
 
     name: str
     now: int
     utc_offset_seconds: int
     page: str = ""
+    block_time: int = 0
 
     @property
     def today(self) -> int:

@@ -89,7 +89,8 @@ def _follow(reminder: Reminder, path: Path) -> str:
     client, number, key = session.client(), reminder.proposal, _choose_key(reminder)
     words, found = open_words(client, session.home.chain().genesis), client.call("gov_get", proposal=number)
     told = {"n": number, "key": key, "closes": words.format_time(compute_closing(found))}
-    if ballots.is_reveal_over(found, words.now):
+    # The reminder is gone for good, so this machine's clock alone does not decide.
+    if ballots.is_reveal_over(found, int(client.call("chain_getHeader", block="latest")["time"]) // 1_000):
         path.unlink(missing_ok=True)
         return tr(
             "This machine did not reveal the ballot of {key} on proposal {n}; the deadline was {closes}.",

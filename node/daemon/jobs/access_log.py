@@ -36,10 +36,10 @@ async def record_days(
     log, next_look = get_logger("readers"), 0
     while True:
         await new_block.expect().wait()
-        now = executor.compute_now(clock.wall_ms())
-        if now < next_look:
+        now, block_time = executor.compute_now(clock.wall_ms()), executor.head.time_ms // 1_000
+        if block_time < next_look:
             continue
-        next_look = now + PAUSE_SECONDS
+        next_look = block_time + PAUSE_SECONDS
         try:
             signed = await trio.to_thread.run_sync(make_record, ReadLog(home), executor, key, now)
         except (OSError, BadInput) as failure:
@@ -52,9 +52,13 @@ async def record_days(
 
 
 def make_record(log: ReadLog, executor: Executor, key: SecretKey, now: int) -> SignedTransaction | None:
-    """Sign the digests of days that are over and not on record; None when there is none."""
+    """Sign the digests of days that are over and not on record; None when there is none.
+
+    A digest is recorded only once, so the newest block says whether a day is over, and not the clock.
+    """
+    block_time = executor.head.time_ms // 1_000
     owner = address_of_key(key.public_key)
-    today = format_day(compute_day(Seconds(now - PAUSE_SECONDS), executor.rules.utc_offset_seconds))
+    today = format_day(compute_day(Seconds(block_time - PAUSE_SECONDS), executor.rules.utc_offset_seconds))
     waiting = {KIND.format(day=day): day for day in log.list_days() if day < today}
     after = 0
     with executor.queries() as head:

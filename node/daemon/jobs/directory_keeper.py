@@ -199,7 +199,7 @@ class DirectoryKeeper:
             self._hurry()
         if is_holder:
             self._count_missing()
-        if (now := self._now()) >= self._tidy_at:
+        if (now := head.time_ms // 1_000) >= self._tidy_at:  # A fast clock must wipe nothing.
             await trio.to_thread.run_sync(self._tidy, now)
             self._tidy_at = now + TIDY_SECONDS
         if is_holder:

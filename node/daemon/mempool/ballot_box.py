@@ -156,12 +156,15 @@ class BallotBox:
         return None
 
     def _release(self, view: View, number: int, now: int, *, is_new_hour: bool) -> None:
-        """Let the ballots of a vote go if it is time, and drop them once it is over."""
+        """Let the ballots of a vote go if it is time, and drop them once it is over.
+
+        Neither can be undone, so the newest block says how far the vote is, and the clock only when to look.
+        """
         if s.find_poll(view, number) is None:  # The node catches up, and has not come to it yet.
             return
         held, ends = self._held[number], get_proposal(view, number).ends
-        # By a block, so that a wrong clock deletes no ballot.
-        if self._executor.head.time_ms // 1_000 >= ends or not held:
+        block_time = self._executor.head.time_ms // 1_000
+        if block_time >= ends or not held:
             if lost := sum(not _is_counted(view, number, token) for token in held):
                 self._log.warning("ballots.not_cast", proposal=number, ballots=lost)
             for token in list(held):
@@ -171,7 +174,7 @@ class BallotBox:
         elif is_new_hour or (now >= ends - LAST_CALL_SECONDS and not self._released.get(number)):
             for token in [token for token in held if _is_counted(view, number, token)]:
                 self._forget(number, token)
-            goes = len(held) >= CROWD or now >= ends - s.TOKENS_END_SECONDS
+            goes = len(held) >= CROWD or block_time >= ends - s.TOKENS_END_SECONDS
             self._released[number] = sorted(held, reverse=True) if goes else []
 
     def _hold(self, handed: HandedBallot) -> None:

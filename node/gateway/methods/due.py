@@ -103,7 +103,8 @@ class DueChanges(Form):
     `accounts` are of changes to own rows, null where these are kept no longer. `few` has a stamp for each
     account with shared matters; `many` is that of the day and of what concerns all members. Who kept another
     stamp asks for those lists again. `revision` is that of the member directory, or 0 if this node does not
-    serve it. `moved` are the owners of the current accounts that have changed.
+    serve it. `moved` are the owners of the current accounts that have changed. `blockTime` is the time of
+    the block at `height`, in seconds.
     """
 
     height: int
@@ -113,6 +114,7 @@ class DueChanges(Form):
     many: str
     revision: int
     moved: list[str]
+    block_time: int
 
 
 async def get_due(call: Call, params: DueParams) -> DueList:
@@ -148,7 +150,8 @@ async def get_changes(call: Call, params: ChangesParams) -> DueChanges:
     many = f"{at.today} {_stamp([one.matter for one in shared if one.concerns])}"
     with call.view() as view:
         counter = COUNTER.get(view, COUNTER.key()) if call.service.directory.find_vault(view) else None
-    return DueChanges(call.height, at.now, accounts, stamps, many, counter.revision if counter else 0, moved)
+    revision, block_time = counter.revision if counter else 0, call.time_ms_of(call.height) // 1_000
+    return DueChanges(call.height, at.now, accounts, stamps, many, revision, moved, block_time)
 
 
 async def _read_declines(call: Call) -> None:

@@ -133,6 +133,7 @@ def test_the_digest_of_a_day_goes_on_record_once(village, tmp_path):
 
     chain.commit_later(12 * 3_600 + PAUSE_SECONDS // 2)
     assert record() is None
+    assert make_record(log, chain.executor, key, 2**32) is None, "a fast clock ends no day"
     chain.commit_later(PAUSE_SECONDS)
     chain.commit(record())
     assert record() is None

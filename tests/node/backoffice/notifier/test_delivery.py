@@ -94,6 +94,20 @@ def test_who_takes_an_account_during_an_outage_cannot_silence_it(
     assert post.book.db.execute("SELECT count(*) FROM matters WHERE length(box)").fetchone() == (0,)
 
 
+def test_a_fast_clock_drops_no_alert_that_waits(post: Post, monkeypatch: pytest.MonkeyPatch) -> None:
+    post.subscribe("ada")
+    post.box.replies["MAIL"] = "421 closing"
+    post.village.ok("key new thief --plain")
+    post.act("ada key rotate thief")
+    post.village.ok("--as thief notify off")
+    post.work()
+    with monkeypatch.context() as patch:
+        fast = post.village.chain.executor.head.time_ms // 1_000 + 2 * ADDRESSED_SECONDS
+        patch.setattr("node.gateway.service.Call.now", lambda _: fast)
+        post.work()
+    assert post.book.db.execute("SELECT count(*) FROM matters WHERE length(box)").fetchone() == (1,)
+
+
 def test_an_unanswered_mail_is_not_sent_again_unless_the_operator_asks(
     post: Post, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -102,6 +102,8 @@ def test_an_election_from_the_clerks_keys_to_the_count(village: Village) -> None
     )
     assert all(village.json(f"--as {name} vote secret 1")["isHandedIn"] for name in ("ada", "bo"))
     assert cast_what_goes(village, HOUR_SECONDS) == [], "fewer than a crowd wait for the last day"
+    next_year = village.chain.executor.head.time_ms // 1_000 + 365 * DAY
+    assert village.daemon.ballots.make_transaction(next_year) is None, "a fast clock casts and drops nothing"
     restart_box(village)
     assert len(cast_what_goes(village, 6 * DAY)) == 1
     assert [village.json(f"--as {name} vote recount 1")["hasOwn"] for name in ("ada", "cy")] == [True, False]

@@ -165,6 +165,21 @@ def test_a_silent_fellow_stops_neither_an_upload_nor_an_erasure(tmp_path):
     run(tmp_path, story)
 
 
+def test_an_upload_is_wiped_by_the_time_of_the_blocks_and_not_of_the_clock(tmp_path):
+    async def story(node):
+        node.keeper._now = lambda: NOW + 365 * 86_400
+        node.vault.add_uploads(draft_new_record(ADA, Details("Ada Obi"), Contacts()).items[:1], NOW)
+        node.commit([ME])
+        await trio.sleep(5)
+        assert len(node.vault.list_uploads()) == 1
+        node.time_ms += 2 * 86_400_000
+        node.commit([ME])
+        await trio.sleep(5)
+        assert not node.vault.list_uploads()
+
+    run(tmp_path, story)
+
+
 def test_a_disk_that_refuses_is_a_warning_and_the_node_goes_on(tmp_path):
     async def story(node):
         (node.vault.folder / "time").mkdir()

@@ -26,6 +26,7 @@ from node.common.plugins.loading import install_plugins
 from node.common.process.garbage_collection import calm_collector
 from node.common.process.settings_reload import Settings
 from node.common.process.systemd import Report, ServiceManager
+from node.daemon.consensus.agreed_clock import AgreedClock
 from node.daemon.consensus.block_builder import Builder, Pace
 from node.daemon.consensus.chain_restart import ChainRestart, find_restart
 from node.daemon.consensus.consensus_keys import Keychain, OwnKeys, read_kept_passphrase
@@ -146,6 +147,7 @@ FRAME_RATES: Final = {
     int(FrameKind.FAULTED): Rate(60, 400),
     int(FrameKind.DIRECTORY): Rate(1_000, 2_000),
     int(FrameKind.BALLOTS): Rate(1_000, 2_000),
+    int(FrameKind.CLOCK): Rate(50, 100),
     UNKNOWN_KIND: Rate(50, 400),
     REPEATED: Rate(200, 500),
 }
@@ -180,15 +182,18 @@ class Daemon:
             store.genesis().name, self.network, self.links.host, _is_batch, self._on_gossip
         )
         self.broadcast.observe(_has_observers(peer_set))
-        self.screen = FaultScreen(self.executor, self.mempool, clock, self._expect_block)
+        self.agreed_clock = agreed = AgreedClock(clock, self.executor, self.network, self._version_of)
+        self.screen = FaultScreen(self.executor, self.mempool, agreed, self._expect_block)
         self.intake = self._intake()
         self.evidence = self._evidence()
         self.ballots = BallotBox(config.home / "ballots", self.store, self.executor, node_key)
         pace = Pace(config.batch_window_ms, BLOCK_INTERVAL_MS_MIN, config.block_txs_max)
         self.keys = Keychain.open(own_keys, self.executor.record)
         me = self.signer.public_key
-        self.builder = Builder(self.executor, self.mempool, self.evidence, clock, me, pace, self.screen)
-        self.driver = self._driver(me, clock)
+        self.builder = Builder(
+            self.executor, self.mempool, self.evidence, agreed, me, pace, self.screen, agreed.may_build
+        )
+        self.driver = self._driver(me, agreed)
         self.snapshots = SnapshotSync(
             config, store, self.network, lambda: self.executor.head.height, self.stop, self._penalise
         )
@@ -203,9 +208,9 @@ class Daemon:
         self.sync = self._block_sync()
         self.permission = self._permission()
         self.clock, self._node_key = clock, node_key
-        self.peer_journal = PeerJournal(store, self.network, lambda peer: self.links.hello_of(peer).newest)
+        self.peer_journal = PeerJournal(store, self.network, self._version_of)
         self.lists = ListMaker(store, self.executor, self.peer_journal, config, node_key.public_key)
-        self._list_sender = ListSender(store, self.executor, self.intake, clock, node_key, config.lists_path)
+        self._list_sender = ListSender(store, self.executor, self.intake, agreed, node_key, config.lists_path)
         self.directory = self._directory()
         self.ballot_shares = self._ballot_shares()
         self.handlers = NodeHandlers(self)
@@ -227,14 +232,17 @@ class Daemon:
             await nursery.start(self.links.run)
             await nursery.start(self.ipc.run)
             nursery.start_soon(self.driver.run)
+            nursery.start_soon(self.agreed_clock.run, self.driver.on_clock_judged)
             nursery.start_soon(self.intake.run)
             nursery.start_soon(self.screen.run, self._publish_faulted)
             nursery.start_soon(self.sync.run)
             nursery.start_soon(self.scrubber.run)
             nursery.start_soon(self._watch)
-            sender = (self.executor, self.intake, self.clock, self._node_key)
+            sender = (self.executor, self.intake, self.agreed_clock, self._node_key)
             nursery.start_soon(announce_versions, *sender)
-            nursery.start_soon(self.readiness.run, self.intake, self.clock, lambda: self.sync.is_behind)
+            nursery.start_soon(
+                self.readiness.run, self.intake, self.agreed_clock, lambda: self.sync.is_behind
+            )
             nursery.start_soon(contribute_to_secret, *sender)
             nursery.start_soon(record_days, self.config.home, *sender, self.new_block)
             nursery.start_soon(self.evidence.run)
@@ -243,7 +251,7 @@ class Daemon:
             nursery.start_soon(self.lists.run, self.new_block)
             nursery.start_soon(self._list_sender.run, self.new_block)
             nursery.start_soon(post_statements, self.config.lists_path, self.store, *sender, self.new_block)
-            nursery.start_soon(self.ballots.run, self.intake, self.clock)
+            nursery.start_soon(self.ballots.run, self.intake, self.agreed_clock)
             nursery.start_soon(self.ballot_shares.run)
             nursery.start_soon(self.broadcast.run)
             nursery.start_soon(self._tidy_readers)
@@ -306,7 +314,7 @@ class Daemon:
 
     def _admit(self, transactions: Sequence[SignedTransaction]) -> list[Admission | Rejected]:
         """Check each transaction for itself against the head state, at the time of a block made now."""
-        time = self.executor.compute_now(self.clock.wall_ms())
+        time = self.executor.compute_now(self.agreed_clock.wall_ms())
         with self.store.view() as state:
             admissions = check_admissions(state, self.executor.rules, time, transactions)
         for admission in admissions:
@@ -342,9 +350,9 @@ class Daemon:
             self.store,
             self.network,
             self._node_key,
-            version_of=lambda peer: self.links.hello_of(peer).newest,
+            version_of=self._version_of,
             is_caught_up=lambda: is_caught_up(self),
-            now=lambda: self.executor.compute_now(self.clock.wall_ms()),
+            now=lambda: self.executor.compute_now(self.agreed_clock.wall_ms()),
         )
 
     def _ballot_shares(self) -> BallotShares:
@@ -360,7 +368,7 @@ class Daemon:
             self.network,
             self._node_key,
             list_holders=list_holders,
-            now=lambda: self.executor.compute_now(self.clock.wall_ms()),
+            now=lambda: self.executor.compute_now(self.agreed_clock.wall_ms()),
         )
 
     def _evidence(self) -> EvidencePool:
@@ -445,6 +453,9 @@ class Daemon:
 
     # --- peers and background tasks
 
+    def _version_of(self, peer: PeerId) -> int:
+        return min(self.links.hello_of(peer).newest, self.links.hello.newest)
+
     def _name_peers(self) -> None:
         """Let the log say who runs a peer."""
         operators.update({peer.node_key.hex(): peer.operator for peer in self.config.peers})
@@ -474,6 +485,7 @@ class Daemon:
                     self.log.info("peer.up", peer=peer.hex())
                     self.lost_peers.discard(peer)
                     self._report_lost_peers()
+                    self.agreed_clock.greet(peer)
                     self.intake.offer_again()
                     self.sync.greet(peer)
                     self.snapshots.greet(peer)
@@ -481,6 +493,7 @@ class Daemon:
                     self.log.info("peer.down", peer=peer.hex(), why=reason)
                     self.lost_peers.add(peer)
                     self._report_lost_peers()
+                    self.agreed_clock.lose(peer)
                     self.sync.lose(peer)
                     self.snapshots.lose(peer)
                     self.restart.lose(peer)
@@ -566,6 +579,8 @@ class Daemon:
                 self.ballot_shares.on_frame(peer, payload)
             case FrameKind.FAULTED:
                 self.screen.hear(decode_faulted(payload))
+            case FrameKind.CLOCK:
+                self.agreed_clock.on_frame(peer, payload)
 
     def _publish_faulted(self, notice: FaultedIds) -> None:
         """Tell the gateway, and each peer that knows this message, of transactions that have faulted."""

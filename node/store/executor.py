@@ -304,10 +304,14 @@ class Executor:
                 pass
         return None
 
-    def can_run(self, signed: SignedTransaction) -> bool:
-        """Return whether a transaction could stand in a block on the head."""
+    def can_run(self, signed: SignedTransaction, time_ms: int = 0) -> bool:
+        """Return whether a transaction could stand in a block on the head.
+
+        Args:
+            time_ms: of that block, unless the head is later.
+        """
         with self._store.view() as state:
-            return self._is_admissible(state, self.head.time_ms, signed)
+            return self._is_admissible(state, TimeMs(max(time_ms, self.head.time_ms)), signed)
 
     def can_run_after(self, prepared: Prepared, signed: SignedTransaction) -> bool:
         """Return whether a transaction could stand at the end of a proposal of the next height as well."""

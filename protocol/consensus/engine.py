@@ -25,6 +25,7 @@ from protocol.consensus.inputs import (
     HandOverAsked,
     Input,
     LinksLost,
+    PriorityChanged,
     Received,
     Released,
     Start,
@@ -76,6 +77,7 @@ class Consensus:
         "_genesis_hash",
         "_height",
         "_is_held",
+        "_is_low_priority",
         "_is_started",
         "_lost",
         "_own_key",
@@ -106,6 +108,7 @@ class Consensus:
         self._sync_target = height
         self._is_started = False
         self._is_held = False
+        self._is_low_priority = False
         self._lost: frozenset[bytes] = frozenset()
 
     # --- what the outside may look at
@@ -171,6 +174,9 @@ class Consensus:
         if isinstance(event, LinksLost):
             self._lost = event.node_keys
             return engine.lose(self._lost) if isinstance(engine, Bft) else []
+        if isinstance(event, PriorityChanged):
+            self._is_low_priority = event.is_low
+            return engine.set_priority(is_low=event.is_low) if isinstance(engine, Raft) else []
         if engine is None:
             return []
         match event:
@@ -222,7 +228,8 @@ class Consensus:
                 raft = self._engine = Raft(
                     self._genesis_hash, self._record, own, self.height, self._block_id, self._timeouts
                 )
-                return raft.start(restored, is_new_epoch=is_new_epoch)
+                ranked = raft.set_priority(is_low=self._is_low_priority)
+                return ranked + raft.start(restored, is_new_epoch=is_new_epoch)
             case EngineKind.BFT:
                 assert restored is None or isinstance(restored, BftSafety), "not a record of this epoch"
                 bft = self._engine = Bft(

@@ -145,6 +145,16 @@ class LinksLost:
     node_keys: frozenset[bytes]
 
 
+@dataclass(frozen=True, slots=True)
+class PriorityChanged:
+    """Another validator had better lead, as our clock is suspect; or that is over (C6).
+
+    Right or wrong, it only changes when we campaign and when we hand over.
+    """
+
+    is_low: bool
+
+
 Input: TypeAlias = (
     Start
     | Released
@@ -156,4 +166,5 @@ Input: TypeAlias = (
     | HandOverAsked
     | WorkWaiting
     | LinksLost
+    | PriorityChanged
 )

@@ -75,6 +75,10 @@ class ClockFile:
         """Return milliseconds since the machine started; this clock is always right."""
         return time.monotonic_ns() // 1_000_000
 
+    def is_synchronised(self) -> bool:
+        """Return that no time service helps, which is the harder case."""
+        return False
+
 
 def start_daemon(seat: Seat, clock: Path, signed: Path) -> BaseProcess:
     """Start a daemon without a gateway; it dies with this process."""

@@ -18,6 +18,10 @@ class FakeClock:
         """Milliseconds since the clock was made."""
         return self._monotonic_ms
 
+    def is_synchronised(self) -> bool:
+        """No time service knows this clock."""
+        return False
+
     def advance(self, duration_ms: int) -> None:
         """Let time pass."""
         assert duration_ms >= 0

@@ -52,7 +52,7 @@ class StoredCoop:
         self._modules = {"coop": "node.cli.coop", "coopd": coopd}
 
     @contextmanager
-    def running(self, with_reports: bool = True) -> Iterator["StoredCoop"]:
+    def running(self, with_reports: bool = True, is_live: bool = True) -> Iterator["StoredCoop"]:
         """Start the nodes, wait until they commit blocks, and repeat the recorded reports."""
         with ExitStack() as stack:
             if self.archive in DEMOS:
@@ -60,7 +60,8 @@ class StoredCoop:
             else:
                 self._start_node(stack)
             stack.enter_context(closing(self.client))
-            wait_until(self._is_live, "the gateway reaches its node", 0.25)
+            if is_live:
+                wait_until(self._is_live, "the gateway reaches its node", 0.25)
             if with_reports:
                 self.repeat_reports()
             yield self

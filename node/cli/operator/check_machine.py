@@ -3,7 +3,6 @@
 Each look returns findings; what our machine could not do becomes one that stands in the way.
 """
 
-import ctypes
 import os
 import platform
 import re
@@ -18,13 +17,21 @@ from pathlib import Path
 from typing import Final, NamedTuple
 
 from node.cli.operator.finding import Finding, fine, refuse, refuse_for, warn
+from node.common.clock import LEDGER_AHEAD_MS_MAX, UNCONFIRMED_GAP_MS_MAX, SystemClock, format_moment
 from node.common.config import CONFIG_FILE, CONSENSUS_KEY, NODE_KEY, VERSION, Config, Peer, is_loopback, load
 from node.common.errors import OperationError
 from node.common.files import REMOTE_FILE_SYSTEMS
-from node.common.i18n.message import _
+from node.common.i18n.daemon_texts import (
+    CLOCK_DIFFERS,
+    CLOCK_DISPUTED,
+    CLOCK_IMPLAUSIBLE,
+    CLOCK_OUTVOTED,
+    LEDGER_AHEAD,
+)
+from node.common.i18n.message import Message, _
 from node.common.i18n.shared_messages import MISSING_FILE, SENTENCE, SENTENCE_ABOUT
 from node.common.i18n.translation import as_message
-from node.common.ipc.messages import AskStatus
+from node.common.ipc.messages import AskStatus, Status
 from node.common.ipc.request import send_request
 from node.common.plugins.loading import install_plugins
 from node.wallet.keyring import Keyring
@@ -38,8 +45,7 @@ OPEN_FILES_MIN: Final = 1_024
 PASSING: Final = frozenset({"tmpfs", "ramfs", "overlay", "aufs"})
 """File systems that a restart of the machine or of the container empties."""
 
-_TIME_ERROR: Final = 5
-"""What adjtimex(2) returns while nothing sets the clock right."""
+_CLOCK_TEXTS: Final = (CLOCK_OUTVOTED, CLOCK_DISPUTED, CLOCK_IMPLAUSIBLE, CLOCK_DIFFERS, LEDGER_AHEAD)
 
 
 class Mount(NamedTuple):
@@ -312,8 +318,15 @@ def check_peers(config: Config) -> Iterator[Finding]:
 
 
 def check_clock(config: Config) -> Iterator[Finding]:
-    """Look whether something keeps the clock right: a validator whose clock is off has its blocks refused."""
-    if ctypes.CDLL(None).adjtimex(ctypes.create_string_buffer(256)) == _TIME_ERROR:
+    """Look whether something keeps the clock right, and whether the ledger and the validators agree."""
+    for doubt in _list_clock_doubts(config):
+        yield warn(
+            "clock",
+            _("The time is in doubt."),
+            SENTENCE(text=doubt),
+            _("compare both times with a watch, and see the page on clocks in the operators' guide"),
+        )
+    if not SystemClock().is_synchronised():
         yield warn(
             "clock",
             _("This machine's clock is not synchronised."),
@@ -322,6 +335,32 @@ def check_clock(config: Config) -> Iterator[Finding]:
         )
     else:
         yield fine("clock", _("A time service keeps the clock synchronised."))
+
+
+def _list_clock_doubts(config: Config) -> list[Message]:
+    """Ask a node that runs. For one that does not, compare the clock with its newest block."""
+    from node.store.store import Store
+
+    with suppress(OperationError):
+        status = send_request(config.socket_path, AskStatus())
+        assert isinstance(status, Status)
+        return [one for one in map(as_message, status.warnings) if one.id in _CLOCK_TEXTS]
+    if not config.store_path.exists():
+        return []
+    try:
+        with closing(Store.open(config.store_path, readonly=True)) as store:
+            genesis, head_ms = store.genesis(), store.head().time_ms
+    except OperationError:  # Starting the node converts an older database, or says what is wrong with it.
+        return []
+    if genesis.is_dev:
+        return []
+    clock = SystemClock()
+    now, block = (format_moment(one, genesis.utc_offset_seconds) for one in (clock.wall_ms(), head_ms))
+    if head_ms > clock.wall_ms() + LEDGER_AHEAD_MS_MAX:
+        return [LEDGER_AHEAD(block=block, now=now)]
+    if clock.wall_ms() > head_ms + UNCONFIRMED_GAP_MS_MAX and not clock.is_synchronised():
+        return [_("the clock shows {own}, long after the newest block of {block}", own=now, block=block)]
+    return []
 
 
 def check_disk(config: Config) -> Iterator[Finding]:

@@ -21,6 +21,7 @@ SECTIONS: dict[str, dict[str, str | Subcommands]] = {
         "gateway": "run:gateway",
         "status": "status:status",
         "health": "status:health",
+        "clock": "clock:clock_app",
         "top": "top:top",
         "jobs": "jobs:list_jobs",
         "backup": "backup:backup_app",

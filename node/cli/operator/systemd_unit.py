@@ -70,7 +70,6 @@ PrivateDevices=yes
 PrivateUsers=yes
 PrivateIPC=yes
 PrivateMounts=yes
-ProtectClock=yes
 ProtectControlGroups=yes
 ProtectHostname=yes
 ProtectKernelLogs=yes
@@ -89,6 +88,8 @@ RestrictSUIDSGID=yes
 SystemCallArchitectures=native
 SystemCallFilter=@system-service
 SystemCallFilter=~@privileged @resources
+# The node asks whether the clock is synchronised. Without capabilities, it cannot set the clock.
+SystemCallFilter=adjtimex clock_adjtime
 SystemCallErrorNumber=EPERM
 
 [Install]

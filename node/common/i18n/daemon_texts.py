@@ -11,6 +11,23 @@ BAD_SIGNATURE_IN_BLOCK: Final = _("block contains a transaction with an invalid 
 BLOCKS_DAMAGED: Final = _("{damaged} stored blocks are damaged and are being fetched again: check the disk")
 CATCHING_UP: Final = _("catching up: {height} of {target}")
 CLOCK_MOVED: Final = _("the clock has been moved forward by {offset_ms:,} s")
+CLOCK_DIFFERS: Final = _("the clock of {name} shows {theirs}, but this machine's clock shows {own}")
+CLOCK_DISPUTED: Final = _(
+    "this node makes no blocks, because its clock shows {own} and that of {name} shows {theirs}: set the "
+    "wrong clock, or confirm this one with `coopd clock confirm`"
+)
+CLOCK_IMPLAUSIBLE: Final = _(
+    "this node makes no blocks, because its clock shows {own}, long after the newest block of {block}: set "
+    "the clock, or confirm it with `coopd clock confirm`"
+)
+CLOCK_OUTVOTED: Final = _(
+    "this machine's clock shows {own}, but the validators agree on {agreed}: set the clock with "
+    "`timedatectl set-ntp true`"
+)
+LEDGER_AHEAD: Final = _(
+    "the newest block is dated {block}, but the time is {now}: either the clock is slow, or the ledger has a "
+    "wrong date"
+)
 DATABASE_FILLING: Final = _(
     "the database has reached {percent} % of its limit of {limit:,} GiB, at which this node stops: raise "
     "database_limit_gib in coopd.toml and restart the node"

@@ -113,10 +113,10 @@ class Admin:
 
     Args:
         command: `handover` (lay down the lead), `shutdown`, `reload` (the settings), `log` (argument: level),
-            `check` (argument: the height of a block of which the gateway has met a damaged row); on chains of
-            development `cut` (arguments: the node keys in hex whose frames are dropped in both directions;
-            none heals) and `clock` (argument: by how many milliseconds the clock shall be ahead; never less
-            than before).
+            `check` (argument: the height of a block of which the gateway has met a damaged row),
+            `confirm-clock` (argument: the operator's Unix time in milliseconds); on chains of development
+            `cut` (arguments: the node keys in hex whose frames are dropped in both directions; none heals)
+            and `clock` (argument: by how many milliseconds the clock shall be ahead; never less than before).
     """
 
     command: str

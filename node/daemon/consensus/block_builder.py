@@ -7,6 +7,7 @@ that the leader does not miss its heartbeat.
 """
 
 import math
+from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Final
 
@@ -39,6 +40,9 @@ next transactions may cost more time for their gas than the last ones did."""
 RETRY_SECONDS: Final = 1.0
 """When nothing that waits could run, only time or a new transaction changes that: then it is tried again."""
 
+CLOCK_SECONDS: Final = 0.05
+"""How often a builder that has no certain time looks again."""
+
 _COST_MEMORY: Final = 0.2
 _COST_START_SECONDS: Final = 100e-6
 
@@ -61,7 +65,11 @@ class Pace:
 
 
 class Builder:
-    """Answer the effect `BuildBlock`, one at a time."""
+    """Answer the effect `BuildBlock`, one at a time.
+
+    Args:
+        is_time_certain: returns whether the clock's time may stand in a block. No block is built otherwise.
+    """
 
     def __init__(
         self,
@@ -72,6 +80,7 @@ class Builder:
         me: PublicKey,
         pace: Pace,
         screen: FaultScreen,
+        is_time_certain: Callable[[], bool] = lambda: True,
     ) -> None:
         self._executor = executor
         self._mempool = mempool
@@ -80,6 +89,7 @@ class Builder:
         self._me = me
         self._pace = pace
         self._screen = screen
+        self._is_time_certain = is_time_certain
         self._expected_height = 0
         self._pending = trio.Event()
         self._idle = trio.CancelScope()
@@ -137,7 +147,11 @@ class Builder:
             if len(self._evidence) or is_full or (parent is None and self._has_rested()):
                 wait_ms = self._pace.interval_ms_min - since_last * 1_000
             await trio.sleep(max(wait_ms, 0) / 1_000)
-        return self._idle.cancelled_caught
+        is_due = self._idle.cancelled_caught
+        while not self._is_time_certain():
+            with trio.move_on_after(CLOCK_SECONDS):
+                await self._news()
+        return is_due
 
     def build(
         self,
@@ -153,11 +167,14 @@ class Builder:
             last_certificate: of the head.
             parent: a proposal on the head that may be decided soon; then the block is built on it.
         """
+        now_ms = self._clock.wall_ms()
+        if not self._is_time_certain():
+            return None
         started = trio.current_time()
         self._last_built, self._window_began, self._is_clock_moved = started, math.inf, False
         taken = () if parent is None else parent.block.transactions
         below_ms = self._executor.head.time_ms if parent is None else parent.block.header.time_ms
-        time_ms = TimeMs(max(self._clock.wall_ms(), below_ms + 1))
+        time_ms = TimeMs(max(now_ms, below_ms + 1))
         txs_max = self._affordable_txs()
         candidates = self._take(txs_max, taken)
         evidence = self._evidence.take() if parent is None or not parent.block.evidence else ()

@@ -37,6 +37,7 @@ from node.store.store import Store
 from protocol.chain.block import Block, decode_block
 from protocol.chain.certificate import Certificate
 from protocol.chain.validators import EngineKind, EpochRecord
+from protocol.consensus.clocks import Judgement, Standing
 from protocol.consensus.effects import (
     Alarm,
     Broadcast,
@@ -56,9 +57,11 @@ from protocol.consensus.inputs import (
     BlockBuilt,
     BlockChecked,
     BlockCommitted,
+    HandOverAsked,
     Input,
     LinksLost,
     OwnKey,
+    PriorityChanged,
     Received,
     TimerFired,
     Verdict,
@@ -199,6 +202,7 @@ class Driver:
         self._timers: dict[TimerKind, _Timer] = {}
         self._timeouts = AdaptiveTimeouts(machine.timeouts)
         self._lost: frozenset[bytes] = frozenset()
+        self._is_low_priority = False
         self._waits: dict[tuple[Height, View], float] = {}
         self._serve_after: dict[int, float] = {}
         self._head_since = -math.inf
@@ -254,6 +258,15 @@ class Driver:
             for kind, timer in self._timers.items():
                 if timer.is_extended:
                     self._timers[kind] = replace(timer, due=trio.current_time())
+
+    def on_clock_judged(self, judgement: Judgement) -> None:
+        """Leave the lead to others while our clock is suspect. If we were elected all the same, as a last
+        resort, we keep it only if we have a time to build with."""
+        if judgement.is_suspect != self._is_low_priority:
+            self._is_low_priority = judgement.is_suspect
+            self.feed(PriorityChanged(judgement.is_suspect))
+        elif judgement.standing is Standing.DISPUTED and self.is_leading:
+            self.feed(HandOverAsked())
 
     def decode_block(self, data: bytes) -> Block:
         """Decode a block of this chain; transactions that this node has verified are not decoded again."""
@@ -551,8 +564,9 @@ class Driver:
     def _has_work(self) -> bool:
         """Look at the first that wait. What cannot run yet may wait for ever: no proposer is late."""
         waiting = list(islice(self._mempool.next_of_payers(), WORK_LOOKED_AT_MAX))
+        now_ms = self._clock.wall_ms()
         return bool(len(self.evidence)) or any(
-            not self._screen.screen(signed) and self._executor.can_run(signed) for signed in waiting
+            not self._screen.screen(signed) and self._executor.can_run(signed, now_ms) for signed in waiting
         )
 
     def _take_key(self, following: EpochRecord) -> OwnKey | None:

@@ -89,7 +89,7 @@ class NodeHandlers:
             Rejected: it would not count, or cannot be kept.
         """
         parts = self._parts
-        handed = parts.ballots.add(ballot, parts.executor.compute_now(parts.clock.wall_ms()))
+        handed = parts.ballots.add(ballot, parts.executor.compute_now(parts.agreed_clock.wall_ms()))
         if handed is not None:
             await parts.ballot_shares.share(handed)
 
@@ -121,6 +121,9 @@ class NodeHandlers:
                 set_level(level)
             case "check", (height,):
                 parts.scrubber.check_block(_parse_height(height, parts.executor.head.height))
+            case "confirm-clock", (time_ms,):
+                if not parts.agreed_clock.confirm(_parse_milliseconds(time_ms)):
+                    raise Rejected(Code.MALFORMED, "the clock of this node shows another time")
             case "cut", keys if parts.executor.rules.is_dev:
                 parts.network.cut([_parse_peer(key) for key in keys])
             case "clock", (offset,) if parts.executor.rules.is_dev and isinstance(parts.clock, SystemClock):
@@ -260,13 +263,17 @@ def _rtt_us(connection: Connection) -> int:
     return round((connection.rtt_s or 0) * 1_000_000)
 
 
-def _parse_offset(text: str, offset_ms: int) -> int:
-    """Read how far the clock shall be ahead; block times never go back, so neither does it."""
+def _parse_milliseconds(text: str) -> int:
     if not (text.isascii() and text.isdecimal() and len(text) <= OFFSET_DIGITS_MAX):
         raise Rejected(
             Code.MALFORMED, f"milliseconds have 1 to {OFFSET_DIGITS_MAX} digits, this has {len(text)}"
         )
-    if int(text) < offset_ms:
+    return int(text)
+
+
+def _parse_offset(text: str, offset_ms: int) -> int:
+    """Read how far the clock shall be ahead; block times never go back, so neither does it."""
+    if _parse_milliseconds(text) < offset_ms:
         raise Rejected(Code.MALFORMED, f"the clock is {offset_ms} ms ahead, and only goes forward")
     return int(text)
 

@@ -85,6 +85,30 @@ groups:
           summary: "A validator has signed two different blocks for one height"
           do: "coopd validator ls names it; its key is in use on two machines, or was stolen"
 
+      - alert: CoopdClockWrong
+        expr: coopd_warnings{kind="clock_wrong"} > 0 or coopd_warnings{kind="clock_unconfirmed"} > 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "The clock of {{ $labels.instance }} is wrong, or cannot be verified"
+          do: "coopd status shows both times; set the clock, or run coopd clock confirm"
+
+      - alert: CoopdLedgerAhead
+        expr: coopd_warnings{kind="ledger_ahead"} > 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "The newest block is dated after the clock of {{ $labels.instance }}"
+          do: "coopd status shows both times; if the clock is right, call the other operators and the board"
+
+      - alert: CoopdClocksDiffer
+        expr: coopd_warnings{kind="clock_differs"} > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "A validator's clock differs from that of {{ $labels.instance }}"
+          do: "coopd status names it; whoever has the wrong time sets the clock"
+
       - alert: CoopdDiskFull
         expr: coopd_warnings{kind="disk_full"} > 0
         labels: {severity: critical}

@@ -32,6 +32,7 @@ from node.common.i18n.daemon_texts import (
     VALIDATOR_UNSEEN,
 )
 from node.common.service_health import list_connector_warnings, list_notifier_warnings
+from node.daemon.monitoring.clock_warnings import find_clock_warnings
 from node.daemon.monitoring.parts import Parts
 from node.daemon.net.transport import PeerId
 from node.store.backup.last_backup import load_last_backup
@@ -52,6 +53,10 @@ KINDS: Final = {
     "below_signing_record": False,
     "behind": False,
     "disk_full": False,
+    "clock_wrong": False,
+    "clock_unconfirmed": False,
+    "ledger_ahead": False,
+    "clock_differs": True,
     "disk_filling": True,
     "database_filling": True,
     "state_tree_filling": True,
@@ -83,6 +88,7 @@ class Warned(NamedTuple):
 def find_warnings(parts: Parts) -> list[Warned]:
     """Return all that is wrong with a node now, the gravest first."""
     found = [*_find_quorum(parts), *_find_silence(parts), *_find_lag(parts), *_find_disk(parts)]
+    found += [Warned(kind, text) for kind, text in find_clock_warnings(parts)]
     found += _find_growth(parts)
     found += [Warned("peer_incompatible", text) for text in _find_incompatible(parts)]
     found += [Warned("restart_unknown", parts.restart.warning)] if parts.restart.warning else []

@@ -4,6 +4,7 @@ from typing import Protocol
 
 from node.common.clock import Clock
 from node.common.config import Config
+from node.daemon.consensus.agreed_clock import AgreedClock
 from node.daemon.consensus.block_builder import Builder
 from node.daemon.consensus.chain_restart import ChainRestart
 from node.daemon.consensus.driver import Driver
@@ -34,6 +35,7 @@ class Parts(Protocol):
 
     config: Config
     clock: Clock
+    agreed_clock: AgreedClock
     store: Store
     executor: Executor
     mempool: Mempool

@@ -61,7 +61,7 @@ class Hello:
 OURS: Final = Hello(1, 5, VERSION, find_commit())
 """What this program speaks. Version 2 adds the frames `JOURNAL`, 3 `FAULTED`, and 4 `DIRECTORY`.
 
-Version 5 adds the hand-over of the directory, and the frames `BALLOTS`.
+Version 5 adds the hand-over of the directory, and the frames `BALLOTS` and `CLOCK`.
 """
 
 UNSPOKEN: Final = Hello(1, 1, "")

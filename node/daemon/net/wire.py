@@ -37,6 +37,10 @@ STARVE_BYTES_MAX: Final = OPEN_MAX * (DIGEST_BYTES + 2) + 128
 FAULTED_VERSION: Final = 3
 FAULTED_IDS_MAX: Final = 64
 FAULTED_BYTES_MAX: Final = FAULTED_IDS_MAX * (DIGEST_BYTES + 2) + 16
+CLOCK_VERSION: Final = 5
+CLOCK_BYTES_MAX: Final = 64
+CLOCK_MS_MAX: Final = 1 << 47
+"""In the year 6429, so that every time that a peer can report has a date."""
 OUTLINE_BYTES_MAX: Final = MESSAGE_BYTES_MAX
 BITMAP_BYTES_MAX: Final = BLOCK_TXS_MAX // 8
 GET_TXS_BYTES_MAX: Final = BITMAP_BYTES_MAX + 64
@@ -62,6 +66,8 @@ class FrameKind(IntEnum):
     DIRECTORY = 12
     """From version 4 of the messages on."""
     BALLOTS = 13
+    """From version 5 of the messages on."""
+    CLOCK = 14
     """From version 5 of the messages on."""
 
 
@@ -255,6 +261,40 @@ def decode_faulted(payload: bytes) -> FaultedIds:
     """
     fields = Reader(codec.decode(payload, FAULTED_BYTES_MAX), "faulting transactions", 2)
     return FaultedIds(Height(fields.integer(0, INT64_MAX)), fields.records(FAULTED_IDS_MAX, _read_id))
+
+
+@dataclass(frozen=True, slots=True)
+class ClockReport:
+    """A node tells a peer what its wall clock shows.
+
+    Args:
+        is_trusted: a time service or the operator vouches for that clock.
+        question: the sender's monotonic time, if it asks for a report in return.
+        echo: the question that this report answers, if any.
+    """
+
+    wall_ms: int
+    is_trusted: bool
+    question: int | None
+    echo: int | None
+
+
+def encode_clock(report: ClockReport) -> bytes:
+    """Encode the report of a clock."""
+    times = [-1 if one is None else one for one in (report.question, report.echo)]
+    return frame(FrameKind.CLOCK, codec.encode((report.wall_ms, int(report.is_trusted), *times)))
+
+
+def decode_clock(payload: bytes) -> ClockReport:
+    """Decode the report of a clock.
+
+    Raises:
+        Rejected: `TOO_LARGE`, `MALFORMED`, `NOT_CANONICAL`.
+    """
+    fields = Reader(codec.decode(payload, CLOCK_BYTES_MAX), "clock", 4)
+    wall_ms, is_trusted = fields.integer(0, CLOCK_MS_MAX), bool(fields.integer(0, 1))
+    question, echo = fields.integer(-1, CLOCK_MS_MAX), fields.integer(-1, CLOCK_MS_MAX)
+    return ClockReport(wall_ms, is_trusted, None if question < 0 else question, None if echo < 0 else echo)
 
 
 def _read_id(value: Value) -> TxId:

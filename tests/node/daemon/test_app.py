@@ -16,7 +16,7 @@ import pytest
 import trio
 from trio.testing import MockClock
 
-from node.common.clock import SystemClock
+from node.common.clock import Clock, SystemClock
 from node.common.config import CONSENSUS_KEY, NODE_KEY, Config, Peer
 from node.common.errors import OperationError
 from node.daemon import app as daemon_module
@@ -103,6 +103,7 @@ class Cluster:
     nodes: dict[int, Daemon] = field(default_factory=dict)
     scopes: dict[int, trio.CancelScope] = field(default_factory=dict)
     ended: dict[int, trio.Event] = field(default_factory=dict)
+    clocks: dict[int, Clock] = field(default_factory=dict)
 
     @property
     def genesis_hash(self):  # type: ignore[no-untyped-def]
@@ -110,8 +111,8 @@ class Cluster:
 
     async def start(self, index: int, hello: Hello = OURS) -> Daemon:
         store = open_store(self.configs[index])
-        config = self.configs[index]
-        daemon = Daemon(config, SystemClock(), self.keys[index][0], OwnKeys(config, lambda: None), store)
+        config, clock = self.configs[index], self.clocks.get(index) or SystemClock()
+        daemon = Daemon(config, clock, self.keys[index][0], OwnKeys(config, lambda: None), store)
         daemon.links.hello = hello
         scope, ended = trio.CancelScope(), trio.Event()
 
@@ -188,7 +189,12 @@ def _free_ports(count: int) -> list[int]:
 
 @asynccontextmanager
 async def cluster(
-    folder: Path, observers: int = 0, validators_count: int = 3, engine: EngineKind = EngineKind.RAFT
+    folder: Path,
+    observers: int = 0,
+    validators_count: int = 3,
+    engine: EngineKind = EngineKind.RAFT,
+    clocks: dict[int, Clock] | None = None,
+    is_dev: bool = True,
 ) -> AsyncIterator[Cluster]:
     keys = [(_key(10, i), _key(20, i)) for i in range(validators_count + observers)]
     validators = order_validators(
@@ -200,7 +206,7 @@ async def cluster(
     now = SystemClock().wall_ms() - 1_000
     record = EpochRecord(EpochNumber(0), engine, Height(1), validators)
     programs = founding(*[node for node, _ in keys])
-    genesis = Genesis("test-1", TimeMs(now), record, 8, 0, True, programs)
+    genesis = Genesis("test-1", TimeMs(now), record, 8, 0, is_dev, programs)
     ports = _free_ports(len(keys))
     peers = tuple(
         Peer(f"n{i}", crypto.public_key_of(node), "127.0.0.1", ports[i]) for i, (node, _) in enumerate(keys)
@@ -216,7 +222,7 @@ async def cluster(
         Signer.create(config.guard_path, crypto.public_key_of(keys[index][1]))
         configs.append(config)
     async with trio.open_nursery() as nursery:
-        made = Cluster(genesis, configs, keys, nursery)
+        made = Cluster(genesis, configs, keys, nursery, clocks=clocks or {})
         try:
             for index in range(len(keys)):
                 await made.start(index)

@@ -63,7 +63,7 @@ def test_a_message_of_version_1_is_read_and_written_as_it_was(row: dict[str, str
 
 def test_the_frames_hold_every_kind_of_version_1() -> None:
     assert OURS.oldest == 1, "version 1 is not spoken any more: its frames can go"
-    later = {"JOURNAL", "FAULTED", "DIRECTORY"}
+    later = {"JOURNAL", "FAULTED", "DIRECTORY", "BALLOTS", "CLOCK"}
     assert {row["kind"] for row in FRAMES} == {kind.name for kind in FrameKind} - later
     assert kind_of(b"") == kind_of(bytes((max(FrameKind) + 1,))) == UNKNOWN_KIND
     assert kind_of(wire.encode_batch(())) == FrameKind.TRANSACTIONS

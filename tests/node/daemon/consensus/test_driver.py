@@ -656,7 +656,8 @@ def test_work_is_seen_behind_so_many_that_cannot_run_and_not_behind_more(stuck: 
     parts: Any = SimpleNamespace(
         evidence=(),
         _mempool=SimpleNamespace(next_of_payers=lambda: iter(waiting)),
-        _executor=SimpleNamespace(can_run=lambda signed: signed == "runs"),
+        _executor=SimpleNamespace(can_run=lambda signed, _: signed == "runs"),
+        _clock=FakeClock(),
     )
     parts._screen = SimpleNamespace(screen=lambda _: False)
     assert driver_module.Driver._has_work(parts) == (stuck < WORK_LOOKED_AT_MAX)

@@ -6,7 +6,17 @@ import { badge, banner, head, panel, split, technical } from '../parts.js';
 import { capitalised } from '../reports/fields.js';
 import { loadSystem, systemChecks } from './checks.js';
 
-const GRAVE = ['no_quorum', 'not_signing', 'below_signing_record', 'behind', 'disk_full', 'data_damaged'];
+const GRAVE = [
+  'no_quorum',
+  'not_signing',
+  'below_signing_record',
+  'behind',
+  'disk_full',
+  'clock_wrong',
+  'clock_unconfirmed',
+  'ledger_ahead',
+  'data_damaged',
+];
 
 export const load = loadSystem;
 

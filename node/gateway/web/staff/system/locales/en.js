@@ -59,6 +59,12 @@ export const TEXTS = {
     'This server has lost recent data.\nIt confirms no postings until it has caught up.',
   'system.kind.behind': 'This server is catching up.\nIts figures may be out of date.',
   'system.kind.disk_full': 'This server’s disk is full.\nIts operator must free space now.',
+  'system.kind.clock_wrong': 'This server’s clock is wrong.\nIts operator must set it now.',
+  'system.kind.clock_unconfirmed':
+    'This server cannot verify its clock.\nIts operator must set the clock or confirm it.',
+  'system.kind.ledger_ahead':
+    'The ledger’s date is later than this server’s clock.\nPost nothing until the operator has found out which is wrong.',
+  'system.kind.clock_differs': 'The servers’ clocks differ.\nThe operators should set the one that is wrong.',
   'system.kind.disk_filling': 'This server’s disk is filling up.\nIts operator should free space soon.',
   'system.kind.database_filling': 'The database is nearing its size limit.\nThe operator should raise the limit.',
   'system.kind.state_tree_filling': 'The ledger is nearing its capacity.\nThe operators should plan to enlarge it.',

@@ -249,6 +249,12 @@ class Cluster:
                 self._heights[at] = store.head().height
             return self._heights[at]
 
+    def block_time_ms(self, at: int) -> int:
+        """Return the time of the newest block on a node's disk; 0 while that disk has no power."""
+        with self._looking:
+            store = self._stores[at]
+            return 0 if store is None else store.head().time_ms
+
     def heights(self) -> list[int]:
         """Return the heights of all nodes."""
         return [self.height(at) for at in range(self.count)]

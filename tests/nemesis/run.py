@@ -34,6 +34,8 @@ CALM_SECONDS_MAX: Final = 60.0
 QUIET_SECONDS: Final = 2 * REPEAT_SECONDS
 """A node offers what waits again after `REPEAT_SECONDS`; one that was overtaken waits until it expires."""
 MOVE_SECONDS_MAX: Final = 240.0
+BLOCK_AHEAD_MS_MAX: Final = 8_500
+"""The tolerance that docs/internals/consensus.md#clocks states."""
 LOG_LINES_SHOWN: Final = 15
 
 
@@ -136,6 +138,7 @@ class Run:
             found = judge(
                 payments, gather(cluster, bank, payments, course.seed), watch.heights, LOAD_OPENING_MINOR
             )
+            found += judge_block_times(watch)
             if found:
                 raise Failed("\n".join(found[:20]))
             return Figures(
@@ -207,6 +210,12 @@ class Run:
                 if bank.last_by_gateway.get(at, 0.0) <= healed
             ]
             raise Failed("\n".join([str(failure), *silent])) from failure
+
+
+def judge_block_times(watch: HeightWatch) -> list[str]:
+    """Say so if a committed block was ahead of the true time."""
+    is_ahead = watch.ahead_ms > BLOCK_AHEAD_MS_MAX
+    return [f"a block was {watch.ahead_ms} ms ahead of the true time"] if is_ahead else []
 
 
 def wait_level(cluster: Cluster) -> None:

@@ -8,6 +8,7 @@ signed and logged is read from files that no fault reaches.
 import http.client
 import random
 import threading
+import time
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import Any, Final
@@ -41,12 +42,18 @@ NEVER_LOGGED: Final = ("signer.refused", "evidence.found", "invariant.broken", "
 
 
 class HeightWatch:
-    """Write down the height of every node again and again; use as a context."""
+    """Write down the height of every node again and again; use as a context.
+
+    Attributes:
+        ahead_ms: the most by which a node's newest block was ahead of the true time. Block times never go
+            back, so a block from the future is seen even if others have followed it since.
+    """
 
     def __init__(self, cluster: Cluster) -> None:
         self._cluster = cluster
         self._stop = threading.Event()
         self.heights: dict[str, list[int]] = {node.name: [] for node in cluster.nodes}
+        self.ahead_ms = 0
         self._thread = threading.Thread(target=self._watch, daemon=True)
 
     def __enter__(self) -> "HeightWatch":
@@ -63,6 +70,8 @@ class HeightWatch:
                 height = self._cluster.height(at)
                 if not seen or height != seen[-1]:
                     seen.append(height)
+                    ahead_ms = self._cluster.block_time_ms(at) - time.time_ns() // 1_000_000
+                    self.ahead_ms = max(self.ahead_ms, ahead_ms)
 
 
 def gather(cluster: Cluster, bank: Bank, payments: Sequence[Payment], seed: int) -> list[NodeSeen]:

@@ -36,6 +36,8 @@ class Faults:
         rotten: nodes whose disks lose bits when they crash.
         rot: of a crash of such a node, that a stored block is damaged; an eighth of it, the safety record.
         with_links: nodes are told whose link is lost, rightly or not.
+        clock_errors_ms: by how much the wall clock of each node is wrong, also in calm. If there are none,
+            nodes do not compare their clocks.
     """
 
     nodes: int
@@ -71,6 +73,7 @@ class Faults:
     rotten: frozenset[int] = frozenset()
     rot: float = 0.0
     with_links: bool = False
+    clock_errors_ms: tuple[int, ...] = ()
 
 
 class Plan(StrEnum):
@@ -80,13 +83,16 @@ class Plan(StrEnum):
     BFT = "bft"
     MIGRATE = "migrate"
     """Three nodes on Raft, four on BFT, three on Raft again, as often as there are seals."""
+    CLOCKS = "clocks"
+    """One of the three above, with wrong wall clocks."""
     ALL = "all"
     """One of the others, drawn."""
 
 
 def draw_faults(seed: int, random: Random, nodes: int | None = None, plan: Plan = Plan.ALL) -> Faults:
     """Draw the world of a seed; the worlds of Raft do not depend on the others."""
-    if plan is Plan.ALL:
+    has_clocks = plan is Plan.CLOCKS or (plan is Plan.ALL and Random(f"time of {seed}").random() < 0.2)
+    if plan in (Plan.ALL, Plan.CLOCKS):
         plan = Random(f"plan of {seed}").choice((Plan.RAFT, Plan.BFT, Plan.MIGRATE))
     match plan:
         case Plan.BFT:
@@ -97,7 +103,25 @@ def draw_faults(seed: int, random: Random, nodes: int | None = None, plan: Plan 
             faults = _with_rot(random, _draw(random, nodes or random.choice((3, 3, 3, 5, 5, 1, 2, 4))))
     faults = replace(faults, unwelcome=Random(f"wishes of {seed}").choice((0.0, 0.0, 0.1, 0.5)))
     faults = replace(faults, with_links=Random(f"sight of {seed}").random() < 0.5)
+    if has_clocks:
+        return _with_clocks(Random(f"clocks of {seed}"), faults)
     return _with_mute(Random(f"silence of {seed}"), faults)
+
+
+def _with_clocks(random: Random, faults: Faults) -> Faults:
+    """Put a minority of the clocks wrong. Where a validator lies, it lies about its clock instead."""
+    if faults.twins or faults.bad_builders:
+        return faults
+    errors_ms = [0] * faults.nodes
+    is_raft = faults.engines == (EngineKind.RAFT,)
+    tolerated = (faults.nodes - 1) // (2 if is_raft else 3)
+    # A later epoch of Raft may have one validator less.
+    wrong = 0 if faults.liars else min(tolerated, 1) if faults.seals else tolerated
+    for index in random.sample(range(faults.nodes), wrong):
+        # A slow clock of a bare quorum may hold up every block but its own, so it is not drawn there.
+        sign = 1 if faults.silent or faults.rotten else random.choice((1, -1))
+        errors_ms[index] = sign * random.choice((4_000, 3 * 3_600_000, 365 * 86_400_000))
+    return replace(faults, clock_errors_ms=tuple(errors_ms))
 
 
 def _with_mute(random: Random, faults: Faults) -> Faults:

@@ -56,6 +56,7 @@ class Invariant(StrEnum):
     PATIENCE = "I16 no transaction waits beyond its bound"
     TASTE = "I17 a fresh block that is unwelcome gets no vote"
     WINDOW = "I18 a vote waits for the height below to be final, an early proposal does not cross a seal"
+    TIME = "I19 no final block is ahead of the true time"
 
 
 class Violation(Exception):

@@ -19,7 +19,31 @@ from tests.simulation.planted import (
 T_MUTE = "tests/protocol/consensus/test_raft_mute.py::"
 T_EARLY = "tests/protocol/consensus/test_bft_early.py::"
 
+CLOCKS = "protocol/consensus/clocks.py"
+T_CLOCKS = "tests/protocol/consensus/test_clocks.py::"
+
 AHEAD = (
+    Mutant(
+        "clock-that-is-disputed-builds",
+        CLOCKS,
+        "not in (Standing.DISPUTED, Standing.UNHEARD)",
+        "is not Standing.UNHEARD",
+        "sim clocks 60",
+    ),
+    Mutant(
+        "clock-of-one-liar-counts-under-bft",
+        CLOCKS,
+        "else count - record.quorum + 1",
+        "else 1",
+        T_CLOCKS + "test_liars_neither_stop_nor_steer_a_correct_bft_validator",
+    ),
+    Mutant(
+        "raft-low-priority-never-campaigns",
+        RAFT,
+        "            self._passed_timeouts += 1\n",
+        "",
+        "tests/protocol/consensus/test_raft_priority.py::test_it_campaigns_only_as_a_last_resort",
+    ),
     Mutant(
         "raft-unwelcome-block-refused-to-the-elected",
         RAFT,

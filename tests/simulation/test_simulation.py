@@ -79,6 +79,14 @@ def test_chains_move_from_raft_to_bft_and_back_in_the_storm() -> None:
     assert {(EngineKind.RAFT, EngineKind.BFT), (EngineKind.BFT, EngineKind.RAFT)} <= crossings
 
 
+def test_wrong_clocks_are_suspected_and_date_no_block() -> None:
+    worlds = [World(seed, plan=Plan.CLOCKS) for seed in range(20)]
+    for world in worlds:
+        world.run()
+    for kind in ("clock suspect", "time uncertain"):
+        assert sum(bool(world.counts[kind]) for world in worlds) >= 5
+
+
 def test_a_doubled_validator_and_a_liar_are_convicted() -> None:
     convicted = doubled = 0
     for seed in range(60):

@@ -13,6 +13,7 @@ from typing import assert_never
 from protocol.chain.block import Block
 from protocol.chain.certificate import Certificate, Vote, VoteKind
 from protocol.chain.validators import EngineKind, EpochRecord
+from protocol.consensus.clocks import CLOCK_TOLERANCE_MS, Judgement, Reading, Standing, judge_validator_clock
 from protocol.consensus.effects import (
     Alarm,
     Broadcast,
@@ -36,6 +37,7 @@ from protocol.consensus.inputs import (
     Input,
     LinksLost,
     OwnKey,
+    PriorityChanged,
     Received,
     Released,
     Start,
@@ -56,6 +58,7 @@ from protocol.consensus.messages import (
 )
 from protocol.consensus.safety import decode_safety
 from protocol.consensus.timeouts import TimerKey, TimerKind
+from protocol.params import CLOCK_AHEAD_MS_MAX
 from protocol.types import Height, PublicKey
 from tests.simulation import ledger
 from tests.simulation.disk import Disk, Row, decode_plain_block
@@ -102,6 +105,7 @@ class Node:
         "index",
         "is_forgetful",
         "is_held",
+        "is_low_priority",
         "is_up",
         "known",
         "log",
@@ -127,6 +131,7 @@ class Node:
         self.voted_height = 0
         self.is_held = False
         self.is_forgetful = False
+        self.is_low_priority = False
         self.paused_until = 0
         self.timers: dict[TimerKind, TimerKey] = {}
         self.waits: dict[tuple[int, int], int] = {}
@@ -391,10 +396,15 @@ class World:
         head = node.head_with(wanted.parent_id)
         if node.build_wanted is not wanted or head is None:
             return
+        judgement, time_ms = self._read_clock(node)
+        if not judgement.may_build:
+            self.counts["time uncertain"] += 1
+            self._push(self.faults.timeouts.heartbeat_ms, node, lambda: self._build(node, wanted))
+            return
         node.build_wanted = None
         self.counts["early block"] += head is not node.head and head.block_id != node.head.block_id
         key = node.signer.public_key
-        block = ledger.build(head, self.plan, wanted.view, key, self.now_ms)
+        block = ledger.build(head, self.plan, wanted.view, key, time_ms)
         is_bad = not self.is_calm and node.index in self.faults.bad_builders
         if is_bad and self.random.random() < self.faults.bad_block:
             self.counts["bad block"] += 1
@@ -414,12 +424,18 @@ class World:
             self.counts["block unwelcome"] += 1
             verdict = Verdict.NOT_YET
             self._push(self.random.randint(*self.faults.build_ms), node, lambda: self._check(node, block))
+        latest_ms = max(self._read_clock(node)[1] + CLOCK_AHEAD_MS_MAX, node.head.time_ms + 1)
+        if verdict is Verdict.VALID and block.header.time_ms > latest_ms:
+            self.counts["block early"] += 1
+            verdict = Verdict.NOT_YET
         self.oracle.on_checked(node.index, block, verdict)
         self.step(node, BlockChecked(block.id, verdict))
 
     def _commit(self, node: Node, block: Block, certificate: Certificate) -> None:
         if block.height != len(node.chain) + 1:
             return
+        if block.header.time_ms > self.now_ms + CLOCK_TOLERANCE_MS + CLOCK_AHEAD_MS_MAX:
+            raise Violation(Invariant.TIME, f"block {block.height} is dated {block.header.time_ms}")
         node.known.clear()
         node.chain.append((block, certificate))
         node.disk.pending.append((block, certificate))
@@ -440,6 +456,34 @@ class World:
         """Let a node hear of a transaction."""
         if self.is_calm or self.random.random() >= self.faults.never_build:
             self._push(self.random.randint(*self.faults.build_ms), node, WorkWaiting())
+
+    # --- wall clocks
+
+    def _read_clock(self, node: Node) -> tuple[Judgement, int]:
+        """Judge a node's clock by those that it can reach; return also the time that it goes by."""
+        errors_ms, record = self.faults.clock_errors_ms, node.machine.record
+        if not errors_ms:
+            return Judgement(Standing.AGREED), self.now_ms
+        own_ms, is_cut, others = errors_ms[node.index], self.network.is_cut, []
+        for index in self._nodes_of[record.number]:
+            if index == node.index or not self.nodes[index].is_up:
+                continue
+            if index in self.liars:
+                others.append(Reading(self._links.choice((-(10**10), -4_000, 0, 4_000, 10**10)), True))
+            elif not is_cut(node.index, index) and not is_cut(index, node.index):
+                others.append(Reading(errors_ms[index] - own_ms))
+        judgement = judge_validator_clock(record, others, is_trusted=False)
+        return judgement, self.now_ms + own_ms + judgement.correction_ms
+
+    def _tell_priority(self, node: Node) -> None:
+        """Do what the driver does with the judgement of its clock."""
+        judgement = self._read_clock(node)[0]
+        if judgement.is_suspect != node.is_low_priority:
+            self.counts["clock suspect"] += judgement.is_suspect
+            node.is_low_priority = judgement.is_suspect
+            self.step(node, PriorityChanged(judgement.is_suspect))
+        elif judgement.standing is Standing.DISPUTED:
+            self.step(node, HandOverAsked())
 
     # --- network
 
@@ -554,6 +598,8 @@ class World:
             self._sync(node)
         if node.is_up and self.faults.with_links:
             self._tell_links(node)
+        if node.is_up:
+            self._tell_priority(node)
         self._poll_later(node)
 
     def _tell_links(self, node: Node) -> None:
@@ -635,7 +681,7 @@ class World:
     def _restart(self, node: Node) -> None:
         if node.is_up:
             return
-        node.is_up = True
+        node.is_up, node.is_low_priority = True, False
         node.machine = self._make_machine(node.signer, node.chain)
         safety = node.disk.safety
         if safety is not None and self.faults.with_codec:

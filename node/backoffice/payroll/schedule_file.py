@@ -51,8 +51,12 @@ _PARTS: Final = (
     "loan", "loans", "loanrepayment", "interest", "savings", "deposits", "shares", "sharecapital",
     "贷款", "还款", "利息", "存款", "股金",
 )  # fmt: skip
-_SERIAL: Final = ("no", "sn", "sno", "srno", "serial", "serialno", "序号")
-_NO_MONEY: Final = re.compile(r".*(?:no|number|id|code|month|year|period|date|号|月份|日期)|sn|serial")
+_SERIAL: Final = ("no", "sn", "sno", "srno", "serial", "serialno", "slno", "line", "row", "序号")
+_NO_MONEY: Final = re.compile(
+    r".*(?:no|number|(?<!a)id|code|(?<!per)(?:month|year|period)|date|号|月份|日期)|sn|serial"
+)
+_KIND_HEADINGS: Final = ("deduction", "deductions")
+_TOTAL_WORD: Final = re.compile(r"(?i)\b(?:sub)?totals?\b|[合小总]计")
 
 
 class Deduction(NamedTuple):
@@ -110,7 +114,7 @@ def _apply_given(sheet: Sheet, given: dict[str, list[int]], width: int) -> Layou
 
 def _find_layout(sheet: Sheet) -> Layout | None:
     """Return the layout with a column of amounts, or else with one for each kind of deduction."""
-    if layout := lists.find_layout(sheet, _STAFF, _AMOUNT):
+    if layout := lists.find_layout(sheet, _STAFF, _rank_amounts(sheet)):
         return layout
     for at, row in enumerate(sheet.rows[:HEAD_ROWS_MAX]):
         headings = list(map(split_heading, row))
@@ -131,6 +135,16 @@ def _find_layout(sheet: Sheet) -> Layout | None:
     return None
 
 
+def _rank_amounts(sheet: Sheet) -> Ranks:
+    """Return the headings of amounts, without Deduction if that column has only words, such as Loan."""
+    for at, row in enumerate(sheet.rows[:HEAD_ROWS_MAX]):
+        for column in (column for column, cell in enumerate(row) if fold_label(cell) in _KIND_HEADINGS):
+            cells = [get_cell(one, column) for one in sheet.rows[at + 1 :]]
+            if any(cells) and not any(map(is_number, cells)):
+                return tuple(tuple(one for one in rank if one not in _KIND_HEADINGS) for rank in _AMOUNT)
+    return _AMOUNT
+
+
 class _Schedule:
     """Adds up the rows of each employee, and collects the problems."""
 
@@ -138,6 +152,7 @@ class _Schedule:
         self._rows, self._layout, self._decimals = rows, rows.layout, decimals
         self._found: dict[str, Deduction] = {}
         self._seen: dict[tuple[str, str], int] = {}
+        self._kinds: dict[str, int] = {}
         self._not_telling = {
             rows.layout.person,
             *rows.layout.amounts,
@@ -207,6 +222,7 @@ class _Schedule:
         if is_total_label(last_word) and fold_staff_number(number) in self._found:
             return fold_staff_number(number)
         if _has_digit(staff):
+            is_labelled = is_labelled or any(_TOTAL_WORD.search(read_cell(cell)) for cell in words)
             return key if is_labelled and (key := fold_staff_number(staff)) in self._found else None
         if is_labelled or not words:
             return ""
@@ -247,8 +263,15 @@ class _Schedule:
         if (first := self._seen.setdefault((key, kind.rstrip("\t")), number)) != number:
             why = _("the staff number {text} is also in row {first}, and no column tells the two apart")
             return why(text=quote(staff), first=first)
+        if amount and amount == known.amount and self._count_kinds(row) < self._kinds[key]:
+            return _("it may be the total of this employee's rows; if it is, label it Total")
         self._found[key] = known._replace(amount=known.amount + amount)
+        self._kinds[key] = self._count_kinds(row)
         return None
+
+    def _count_kinds(self, row: Row) -> int:
+        """Count the cells that may say which deduction a row is."""
+        return sum(cell is not None for at, cell in enumerate(row) if at not in self._not_telling)
 
 
 def _has_digit(cell: Cell) -> bool:

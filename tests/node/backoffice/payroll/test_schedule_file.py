@@ -143,11 +143,31 @@ def test_the_schedules_that_employers_really_send(text, kind):
         ("3,T-0101,Amina,loan,500.00", "no column tells the two apart"),
         ("3,T-0101,Chege,SHARES,500.00", "with another name"),
         (",T-0101,Amina,Total,13000.00", "not the total of this employee's rows"),
+        (",T-0101,Amina,Total for Amina,13000.00", "not the total of this employee's rows"),
+        (",T-0101,Amina,,13700.00", "may be the total of this employee's rows"),
     ],
 )
 def test_rows_are_added_up_only_if_they_are_different_deductions_of_one_person(row, why):
     found, problems = read(f"{CODES}{row}\n")
     assert (found, list(problems)) == (DEDUCTED[:1], [4]) and why in problems[4]
+
+
+@pytest.mark.parametrize("label", ["Total deductions", "Employee total", "个人小计"])
+def test_the_total_of_an_employee_is_no_further_deduction(label):
+    rows = f"T1,Loan,100\nT1,Shares,100\nT1,Savings,200\nT1,{label},400\nT2,Loan,70\nT2,{label},70\n"
+    assert read(f"Staff No,Code,Amount\n{rows}") == ([("T1", 400_00), ("T2", 70_00)], {})
+
+
+def test_a_column_headed_deduction_may_hold_the_kinds_of_deduction():
+    assert read("Staff No,Deduction,Amount\nT1,Loan,100\nT1,Savings,50\n") == ([("T1", 150_00)], {})
+    with pytest.raises(Unreadable, match="mean the same"):
+        read("Staff No,Deduction,Amount\nT1,100,9000\n")
+
+
+@pytest.mark.parametrize("heading", ["Burial Aid", "Loan repaid", "Welfare per month"])
+def test_no_column_of_money_is_left_out_for_the_last_letters_of_its_heading(heading):
+    with pytest.raises(Unreadable, match="may be a deduction too"):
+        read(f"Staff No,Savings,{heading}\nT1,100,50\n")
 
 
 @pytest.mark.parametrize("kind", KINDS)

@@ -42,6 +42,10 @@ _PAYEE: Final[Ranks] = (
 )
 _TAKES_NUMBERS: Final = (*_MEMBER, "member", "社员", "payee", "收款人")
 """Under any other heading, a number may be that of an employee, or of an account in another system."""
+_OTHER_NAMES: Final = (
+    "member", "employee", "membersname", "nameofmember", "accountname", "accountholder", "beneficiaryname",
+    "recipientname", "customername", "社员", "户名", "账户名称",
+)  # fmt: skip
 _MEMBER_NUMBER: Final = re.compile("[1-9][0-9]{0,8}")
 _AMOUNT: Final[Ranks] = (("amount", "netpay", "netamount", "金额", "付款金额", "实发金额", "实发工资"),)
 
@@ -114,9 +118,7 @@ def _find_layout(sheet: Sheet) -> Layout | None:
     if layout := lists.find_layout(sheet, _PAYEE, _AMOUNT):
         # Beside a column of member numbers, one headed Member or Employee has the names.
         head = list(map(fold_label, sheet.rows[layout.first - 1]))
-        others = [
-            at for at, one in enumerate(head) if one in ("member", "社员", "employee") and at != layout.person
-        ]
+        others = [at for at, one in enumerate(head) if one in _OTHER_NAMES and at != layout.person]
         return layout._replace(names=layout.names or tuple(others[:1]))
     is_bare = sheet.rows and len(sheet.rows[0]) == 2 and is_number(sheet.rows[0][1])
     return Layout(0, 0, (1,), width=2) if is_bare and is_address(read_cell(sheet.rows[0][0])) else None
@@ -160,7 +162,13 @@ class _Payments:
         for at, number, row in rows.walk():
             text, amount = rows.read_person(row), rows.read_amount(row, 1)
             is_last = 0 < at == len(rows.sheet.rows) - 1 and isinstance(amount, int)
-            if is_last and (not text or is_total_label(text)) and text not in self._payees.names:
+            # The second of two equal payments also is the sum of the rows above.
+            is_named = at == first + 1 and (name := rows.read_name(row)) and not is_total_label(name)
+            if (
+                is_last
+                and (is_total_label(text) or not (text or is_named))
+                and text not in self._payees.names
+            ):
                 if amount != total:
                     why = _("it has no payee, and is not the total of the rows above, which is {total}")
                     said = format_amount(total, self._asset.decimals, self._asset.symbol)

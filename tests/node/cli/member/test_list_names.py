@@ -58,6 +58,17 @@ def test_a_row_that_may_mean_somebody_else_stops_the_list(town, kind):
     assert free(town) == before and not town.daemon.submitted
 
 
+def test_names_are_compared_under_their_usual_headings(town):
+    for heading in ("Account Name", "Beneficiary name", "Member's Name", "Name of member", "户名"):
+        (problem,) = check(town, f"Member No,{heading},Amount\n11,Member Twelve,1.20\n")["problems"]
+        assert "member 11 is" in problem["why"]
+
+
+def test_a_named_row_without_a_number_is_not_the_total_of_one_equal_payment(town):
+    (problem,) = check(town, f"{HEAD}11,Member Eleven,1.20\n,Member Twelve,1.20\n")["problems"]
+    assert problem["row"] == 3 and not check(town, f"{HEAD}11,Member Eleven,1.20\n,Total,1.20\n")["problems"]
+
+
 def test_the_confirmation_counts_the_rows_that_no_name_confirms(town):
     before, text = free(town), f'{HEAD}11,"ELEVEN, Member",1.00\n12,,2.00\n13,Thirteen,3.00\n'
     assert check(town, text)["unchecked"] == 2

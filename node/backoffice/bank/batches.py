@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from typing import Final, NamedTuple
 
-from node.backoffice.bank.comparison import Comparison, Discrepancy, New, compare
+from node.backoffice.bank.comparison import Comparison, Discrepancy, New, compare, find_partial_day
 from node.backoffice.bank.corrections import needs_correction
 from node.backoffice.bank.downloads import Download
 from node.backoffice.bank.matching import Match, Matcher, list_open_items
@@ -131,7 +131,8 @@ def build_batch(
         RpcFailure: statement.refused.
     """
     builder, notes = _Builder(view, account, payers), notes or PayerNotes(None)
-    linked, comparison = builder.linked, compare(builder.matcher, download, notes, today + DAYS_AHEAD_MAX)
+    linked, partial_day = builder.linked, find_partial_day(builder.matcher, download)
+    comparison = compare(builder.matcher, download, notes, today + DAYS_AHEAD_MAX, partial_day)
     last_day, warnings = _choose_last_day(download, comparison, today, until)
     check_whole_day(download, linked.terms.start_day, last_day)
     warnings += [*check_coverage(view, account, download, last_day), *describe_other_accounts(download)]
@@ -144,7 +145,7 @@ def build_batch(
     difference = closing - compute_books_on(view, linked.terms.asset, linked.holder, last_day) - sum(amounts)
     credits_, debits = sum(one for one in amounts if one > 0), -sum(one for one in amounts if one < 0)
     discrepancies = [one for one in comparison.discrepancies if one.first_day <= last_day]
-    discrepancies.sort(key=lambda one: (one.kind == "unconfirmed", one.first_day))
+    discrepancies.sort(key=lambda one: (one.is_query, one.first_day))
     to_correct = [one for one in discrepancies if needs_correction(view, one, today)]
     has_gap, unnoted = difference and not to_correct, builder.list_unnoted(known, notes)
     return Draft(

@@ -34,7 +34,7 @@ from protocol.contracts.bank.records import (
 MOVED_DAYS_MAX: Final = 5
 """A bank's entry is looked for so many days away. A week away, it would be next week's contribution."""
 
-Kind: TypeAlias = Literal["missing", "day", "amount", "payer", "unconfirmed"]
+Kind: TypeAlias = Literal["missing", "day", "amount", "payer", "unconfirmed", "reassigned"]
 _OWN_DAY: Final = (0,)
 _OTHER_DAYS: Final = tuple([days * sign for days in range(1, MOVED_DAYS_MAX + 1) for sign in (1, -1)])
 
@@ -43,11 +43,17 @@ class Discrepancy(NamedTuple):
     """A posted entry that the download lacks, or lists differently.
 
     It is `unconfirmed` if a member was credited, and the only entry that it can be does not name anybody.
+    It is `reassigned` if its money is not with the member whose reference it quotes.
     """
 
     kind: Kind
     posted: Posted
     listed: Piece | None = None
+
+    @property
+    def is_query(self) -> bool:
+        """Return whether it may be honest work, and so is shown without stopping anything."""
+        return self.kind in ("unconfirmed", "reassigned")
 
     @property
     def first_day(self) -> int:
@@ -71,19 +77,25 @@ class Comparison:
     discrepancies: list[Discrepancy] = field(default_factory=list)
 
 
-def compare(matcher: Matcher, download: Download, notes: PayerNotes, last_day: int) -> Comparison:
-    """Compare the days of a download after the account's start day, reading the books up to a day."""
+def compare(
+    matcher: Matcher, download: Download, notes: PayerNotes, last_day: int, partial_day: int | None = None
+) -> Comparison:
+    """Compare the days of a download after the account's start day, reading the books up to a day.
+
+    Args:
+        partial_day: a day whose posted entries the download need not have.
+    """
     view, account, terms = matcher.view, matcher.account, matcher.terms
     days = set(range(max(download.first_day, terms.start_day + 1), min(download.last_day, last_day) + 1))
     for hole in download.holes:
         days.difference_update(range(hole.first, hole.last + 1))
     posted = [one for day in sorted(days) for one in walk_day(view, account, day)]
     pieces = [piece for piece in download.entries if piece.day > terms.start_day]
-    pairing = _Pairing(matcher, notes, posted, pieces, _find_partial_day(matcher, download))
+    pairing = _Pairing(matcher, notes, posted, pieces, partial_day)
     return pairing.pair_by_evidence() if terms.kind == AccountKind.BANK else pairing.pair_by_receipt()
 
 
-def _find_partial_day(matcher: Matcher, download: Download) -> int | None:
+def find_partial_day(matcher: Matcher, download: Download) -> int | None:
     """Return the first day if the download opens with another balance, and so may begin within that day."""
     view, terms, day = matcher.view, matcher.terms, download.first_day - 1
     opening = dict(download.balances).get(day)

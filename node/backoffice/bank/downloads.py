@@ -82,8 +82,9 @@ def join_files(readings: Sequence[Reading], account: Expected, closing: int | No
         RpcFailure: statement.refused.
     """
     runs, notified, others = list[Run](), list[Piece](), dict[str, None]()
+    has_own = any(_has_number(one, account) for reading in readings for one in reading.statements)
     for place, reading in enumerate(readings, 1):
-        own, left_out = _select_statements(place, reading, account)
+        own, left_out = _select_statements(place, reading, account, has_own and reading.is_from_archive)
         others |= dict.fromkeys(left_out)
         found = [run for one in own if (run := make_run(place, one, account.decimals))]
         if reading.format == NOTIFICATION:
@@ -112,13 +113,19 @@ def join_files(readings: Sequence[Reading], account: Expected, closing: int | No
     )
 
 
-def _select_statements(place: int, reading: Reading, account: Expected) -> tuple[list[Statement], list[str]]:
-    """Return the account's statements in a file, and the names of the other accounts that it has."""
-    numbered = [
-        at
-        for at, one in enumerate(reading.statements)
-        if not (one.account and account.numbers) or digest_number(one.account) in account.numbers
-    ]
+def _has_number(statement: Statement, account: Expected) -> bool:
+    return not (statement.account and account.numbers) or digest_number(statement.account) in account.numbers
+
+
+def _select_statements(
+    place: int, reading: Reading, account: Expected, may_be_other: bool
+) -> tuple[list[Statement], list[str]]:
+    """Return the account's statements in a file, and the names of the other accounts that it has.
+
+    Args:
+        may_be_other: the whole file may be of other accounts, as in a bank's archive of all accounts.
+    """
+    numbered = [at for at, one in enumerate(reading.statements) if _has_number(one, account)]
     own = {at for at in numbered if reading.statements[at].currency in (None, account.symbol.upper())}
     for problem in reading.problems:
         if problem.statement is None or problem.statement in own or not own:
@@ -133,7 +140,7 @@ def _select_statements(place: int, reading: Reading, account: Expected) -> tuple
             name=account.name,
         )
         raise refuse_statement("account", detail)
-    if not own:
+    if not own and (numbered or not may_be_other):
         raise _refuse_other(
             place, reading.statements[numbered[0] if numbered else 0], account, bool(numbered)
         )

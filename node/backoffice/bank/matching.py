@@ -8,11 +8,11 @@ from typing import Final, NamedTuple
 from node.backoffice.bank.marks import fold, list_marks
 from node.backoffice.bank.payers import Payers
 from node.backoffice.bank.pieces import Piece
-from node.backoffice.bank.posted import find_entry
+from node.backoffice.bank.posted import find_entry, list_standing
 from node.backoffice.bank.posting_order import SAVING_KINDS
 from node.backoffice.bank.targets import SUSPENSE, find_holder
 from protocol.contracts.bank.corrections import is_standing
-from protocol.contracts.bank.keys import key_by_receipt, walk_successors
+from protocol.contracts.bank.keys import key_by_receipt, walk_positions, walk_successors
 from protocol.contracts.bank.payout_entries import may_fit
 from protocol.contracts.bank.payout_records import list_under_way
 from protocol.contracts.bank.payroll_records import REMITTANCES, REVERSIBLE
@@ -28,6 +28,7 @@ from protocol.contracts.bank.records import (
     TargetKind,
     get_item,
     get_linked,
+    list_entry_items,
 )
 from protocol.contracts.controls.amounts import get_amounts
 from protocol.contracts.controls_rules import ControlsRules
@@ -36,6 +37,8 @@ from protocol.vm.view import View
 
 TRANSIT_DAYS_MAX: Final = 7
 """An entry clears an item in transit that is at most so many days older."""
+EQUAL_DAYS_MAX: Final = 31
+"""The credits that have a debit's amount are looked through for so many days."""
 _PAYOUT_LETTERS: Final = "PB"
 
 
@@ -69,6 +72,7 @@ class Matcher:
         self._by_mark = defaultdict[tuple[str, str, int], list[tuple[Target, _Original]]](list)
         self._loaded: set[int] = set()
         self._employers: set[int] = set()
+        self._reassigned: dict[tuple[int, int], set[Target]] = {}
 
     def match(self, piece: Piece, key: bytes) -> Match:
         """Match the next entry, or the next part of the entry with this key."""
@@ -110,13 +114,17 @@ class Matcher:
         )
 
     def take_original(self, target: Target, amount: int, day: int) -> bytes | None:
-        """Return the key of the newest unreversed entry that brought an amount to a target, only once."""
+        """Return the key of the newest unreversed entry that brought an amount to a target, only once.
+
+        There is none if officers have given such an entry to another member, since it may be that one.
+        """
         self._load_originals(find_holder(self.view, self.terms.asset, target) or 0)
         if target.kind == TargetKind.EMPLOYER:
             self._load_remittances(target)
         known = self._originals[target, amount]
         fitting = [one for one in known if 0 <= day - one.day <= REVERSAL_DAYS_MAX]
-        if not fitting:
+        days = range(day - EQUAL_DAYS_MAX, day + 1)
+        if not fitting or any(target in self._list_reassigned(one, amount) for one in days):
             return None
         known.remove(newest := max(reversed(fitting), key=lambda one: one.day))
         return newest.key
@@ -160,6 +168,20 @@ class Matcher:
             if (item.account != self.account) if item.key else (item.account == self.account):
                 found[item.left].append((number, item))
         return found
+
+    def _list_reassigned(self, day: int, amount: int) -> set[Target]:
+        """List what the equal entries of a day have named, where another member has their money now."""
+        view, account = self.view, self.account
+        if (day, amount) not in self._reassigned:
+            self._reassigned[day, amount] = {
+                entry.match
+                for key in list_standing(view, account, walk_positions(day, amount))
+                if (entry := find_entry(view, account, key))
+                and (named := find_holder(view, self.terms.asset, entry.match))
+                for _, item in list_entry_items(view, account, key)
+                if item.left and item.member not in (0, named)
+            }
+        return self._reassigned[day, amount]
 
     def _load_remittances(self, target: Target) -> None:
         """Read an employer's payments that went to schedules, and so have no item of their amount."""

@@ -6,10 +6,9 @@ must get the same batch from different downloads.
 
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
-from typing import Final
 
 from node.backoffice.bank.marks import Mark, Said, list_marks
-from node.backoffice.bank.matching import list_open_items
+from node.backoffice.bank.matching import EQUAL_DAYS_MAX, list_open_items
 from node.backoffice.bank.payer_notes import PayerNotes
 from node.backoffice.bank.pieces import Piece
 from node.backoffice.bank.posted import list_standing
@@ -17,9 +16,6 @@ from protocol.contracts.bank.keys import walk_positions
 from protocol.contracts.bank.records import REVERSAL_DAYS_MAX, Item, TargetKind, get_linked, list_entry_items
 from protocol.contracts.ledger.chart import Chart
 from protocol.vm.view import View
-
-EQUAL_DAYS_MAX: Final = 31
-"""An entry that has only its amount in common with a debit is suggested for so many days."""
 
 
 def find_originals(

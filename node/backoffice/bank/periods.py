@@ -1,6 +1,7 @@
 """The whole days that a batch reconciles, and the check that its files have all of them."""
 
 from collections import Counter
+from typing import Final
 
 from node.backoffice.bank.comparison import Comparison
 from node.backoffice.bank.downloads import Download
@@ -10,9 +11,13 @@ from node.backoffice.bank.runs import Hole
 from node.common.i18n.message import Message, _
 from node.common.journal.postings import format_day
 from node.common.spreadsheets.cell_refs import printable
+from protocol.contracts.assets.bank_accounts import list_days_after
 from protocol.contracts.bank.reconciled_days import list_reconciled_days
 from protocol.contracts.bank.records import RECONCILIATIONS, get_linked
 from protocol.vm.view import View
+
+_SWEPT_DAYS: Final = 31
+"""How far back the books are asked whether an account is swept, if a download has no entries to show it."""
 
 
 def find_reconciled_day(view: View, account: int) -> int:
@@ -59,7 +64,8 @@ def check_coverage(view: View, account: int, download: Download, last_day: int) 
         if not days:
             continue
         named = {"first": format_day(days[0]), "last": format_day(days[-1])}
-        if _is_swept(download) or any(next(walk_day(view, account, day), None) for day in days):
+        is_swept = _is_swept(download) if download.entries else _was_swept(view, account, begin)
+        if is_swept or any(next(walk_day(view, account, day), None) for day in days):
             text = _(
                 "A statement is missing: the files do not cover {first} to {last}, and the balances cannot "
                 "show what happened then. Download from an earlier day. If you did download those days, "
@@ -77,6 +83,12 @@ def _is_swept(download: Download) -> bool:
     for entry in download.entries:
         moved[entry.day] += entry.amount
     return 0 in moved.values()
+
+
+def _was_swept(view: View, account: int, day: int) -> bool:
+    linked = get_linked(view, account)
+    recent = list_days_after(view, linked.terms.asset, linked.holder, day - _SWEPT_DAYS)
+    return any(not row.net for __, row in recent)
 
 
 def describe_other_accounts(download: Download) -> list[Message]:

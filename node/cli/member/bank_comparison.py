@@ -101,6 +101,12 @@ def compare_statements(
                         day=format_day(first),
                     )
                 )
+            if one["lastDay"] < compute_day(review["until"], actor.genesis.utc_offset_seconds) - 1:
+                text = _(
+                    "The days after {day} were not compared. If you downloaded them, use: coop bank compare "
+                    "--until"
+                )
+                lines.append(tr(text, day=format_day(one["lastDay"])))
         elif not linked["isClosed"] and linked["kind"] != "token":
             text = _(
                 "{name} was not compared with the bank. Download it from {day}, and add: --statement {n}=FILE"

@@ -25,6 +25,7 @@ _DISCREPANCIES: Final = {
     "amount": _("the bank lists another amount: {entry}"),
     "payer": _("the bank lists another payer: {entry}"),
     "unconfirmed": _("check the payer, since the bank's entry does not name this member: {entry}"),
+    "reassigned": _("ask why it is not booked to the member whose reference it quotes: {entry}"),
 }
 
 

@@ -167,6 +167,7 @@ class Reading:
     format: str | None
     problems: tuple[Problem, ...] = ()
     statements: tuple[Statement, ...] = ()
+    is_from_archive: bool = False
 
     def to_json(self, language: str = ENGLISH) -> dict[str, Any]:
         """Return what `coop bank read --json` prints."""

@@ -75,7 +75,8 @@ def read_download(files: Iterable[bytes], options: Options, currency: str | None
                 del reading
                 reading = _read_file(data, replace(options, currency=currency), budget := before)
             check_count(count := count + sum(max(1, len(one.entries)) for one in reading.statements))
-            readings.append(replace(reading, problems=tuple(_place(one, name) for one in reading.problems)))
+            problems = tuple(_place(one, name) for one in reading.problems)
+            readings.append(replace(reading, problems=problems, is_from_archive=bool(name)))
     except (Refusal, Unreadable) as bad:
         readings.append(Reading(None, (describe_refusal(bad),)))
     return readings

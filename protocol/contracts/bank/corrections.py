@@ -6,6 +6,7 @@ then be reconciled again.
 *Source*: docs/internals/value-dates.md#withdrawing-and-moving-an-entry.
 """
 
+from collections.abc import Iterator
 from typing import Annotated
 
 from protocol.contracts.acts import Act, Control, DutyKind
@@ -134,7 +135,7 @@ def move_entry(
     if remittance := REMITTANCES.get(view, REMITTANCES.key(old.account, old.key)):
         shares = [(Target(TargetKind.EMPLOYER, remittance.employer), entry.amount)]
     _withdraw(ctx, old, entry)
-    row = Row(_find_key(view, old, day, entry.amount), day, entry.amount, entry.match)
+    row = Row(next(walk_free_keys(view, old, day, entry.amount)), day, entry.amount, entry.match)
     number = _post(ctx, old.account, row, entry.batch, waits=True)
     for target, amount in shares:
         if target != SUSPENSE:
@@ -142,10 +143,10 @@ def move_entry(
     return number
 
 
-def _find_key(view: View, old: Item, day: int, amount: int) -> bytes:
-    """Return the key under which a later statement looks for the moved entry."""
+def walk_free_keys(view: View, old: Item, day: int, amount: int) -> Iterator[bytes]:
+    """Yield the unused keys under which a later statement looks for a moved entry. It takes the first."""
     if get_linked(view, old.account).terms.kind == AccountKind.BANK:
         keys = walk_positions(day, amount)
     else:
         keys = walk_successors(old.key)
-    return next(key for key in keys if ENTRIES.get(view, ENTRIES.key(old.account, key)) is None)
+    return (key for key in keys if ENTRIES.get(view, ENTRIES.key(old.account, key)) is None)

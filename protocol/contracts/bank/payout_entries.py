@@ -16,6 +16,7 @@ from protocol.contracts.bank.payout_records import (
 )
 from protocol.contracts.bank.records import Item, Target, TargetKind
 from protocol.contracts.bank.references import NUMBER_MAX, format_reference
+from protocol.contracts.bank.rules import get_rules
 from protocol.contracts.dated_moves import date_claim
 from protocol.contracts.ledger.chart import PostingCode
 from protocol.contracts.ledger.legs import post
@@ -68,6 +69,8 @@ def _post(ctx: Context, movement: Movement, target: Target) -> Placed:
     """Settle the pay-outs through the clearing account, so that the bank account shows one entry."""
     view, first = ctx.view, len(ctx.view.journal)
     rows = list_fitting(view, movement.account, target, movement.amount)
+    if not rows and movement.amount < 0 and get_rules(ctx).entry_corrections:
+        rows = _list_withdrawn(view, movement, target)
     if not rows:
         fail(PayoutError.ENTRY_DIFFERS, "bank.payout_entry", None, target.number)
     clearing = clearing_key(movement.asset, rows[0][1].kind)
@@ -87,6 +90,13 @@ def _post(ctx: Context, movement: Movement, target: Target) -> Placed:
         post_against(ctx, movement, clearing)
     cut_off.date_legs(ctx, first, movement.day, *_CODES)
     return Placed(_find_member(view, target))
+
+
+def _list_withdrawn(view: View, movement: Movement, target: Target) -> list[tuple[int, Payout]]:
+    """List the pay-outs of a debit that is being moved, which leave out those that had failed before it."""
+    named = [(number, row) for number, row in list_named(view, target) if row.account == movement.account]
+    rows = [(number, row) for number, row in named if row.state == PayoutState.RETURNED]
+    return rows if sum([row.amount for _, row in rows]) == -movement.amount else []
 
 
 def _take_after_release(ctx: Context, movement: Movement, number: int, payout: Payout) -> None:

@@ -64,7 +64,8 @@ class EntryDiscrepancy(Form):
     """A posted entry that a download lacks or lists differently, with one of its items and where that went.
 
     `kind` is missing, day, amount or payer. It is unconfirmed if a member was credited, and the download does
-    not name them; that stops no import.
+    not name them. It is reassigned if it is not booked to the member whose reference it quotes. Those two
+    stop nothing.
     """
 
     kind: str

@@ -8,7 +8,7 @@ from node.backoffice.bank import corrections
 from node.backoffice.bank.audit import compare_period
 from node.backoffice.bank.comparison import MOVED_DAYS_MAX
 from node.backoffice.bank.downloads import Expected, read_files
-from node.backoffice.bank.originals import EQUAL_DAYS_MAX
+from node.backoffice.bank.matching import EQUAL_DAYS_MAX
 from node.backoffice.bank.payers import Payers
 from node.backoffice.bank.suggestions import AwaitedDebits, suggest
 from node.client.statements.model import Options

@@ -122,6 +122,7 @@ export const TEXTS = {
   'bank.discrepancy.missing': 'Not listed',
   'bank.discrepancy.payer': 'Another payer',
   'bank.discrepancy.unconfirmed': 'Does not name this member; check the payer',
+  'bank.discrepancy.reassigned': 'Quotes the reference of a member to whom it is not booked; ask why',
   'bank.moreRows': 'Further rows, which a shorter period shows: {n}',
   'bank.firstDay': 'First day of the download, if the files do not show it',
   'bank.lastDay': 'Last day to take, if not yesterday',

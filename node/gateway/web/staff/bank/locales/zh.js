@@ -115,6 +115,7 @@ export const TEXTS = {
   'bank.discrepancy.missing': '没有这笔流水',
   'bank.discrepancy.payer': '付款人不同',
   'bank.discrepancy.unconfirmed': '未注明该社员，请核对付款人',
+  'bank.discrepancy.reassigned': '未记到参考号所指的社员名下，请查明原因',
   'bank.moreRows': '另有 {n} 行，缩短期间即可查看',
   'bank.firstDay': '下载的起始日（文件未注明时填写）',
   'bank.lastDay': '截止日（默认为昨天）',

@@ -1,6 +1,7 @@
 """Compare any period of an account with a download, for somebody who checks the books and signs nothing."""
 
 from collections import Counter
+from itertools import takewhile
 from typing import NamedTuple
 
 from node.backoffice.bank.comparison import Discrepancy, compare, find_partial_day
@@ -14,7 +15,7 @@ from node.backoffice.bank.targets import SUSPENSE, find_holder
 from node.common.i18n.message import Message, _
 from node.common.journal.postings import format_day
 from protocol.contracts.assets.bank_accounts import compute_books_on
-from protocol.contracts.bank.records import TargetKind, get_linked, list_entry_items
+from protocol.contracts.bank.records import COUNTER, ITEMS, TargetKind, get_linked, list_entry_items
 from protocol.vm.view import View
 
 
@@ -46,8 +47,12 @@ def compare_period(
     today: int,
     since: int | None = None,
     until: int | None = None,
+    posted_since: int | None = None,
 ) -> PeriodComparison:
     """Compare the complete days of a download, or the period for which somebody says that they made it.
+
+    Args:
+        posted_since: the first day of a review, whose download should cover all that was posted from then on.
 
     Raises:
         RpcFailure: statement.refused.
@@ -79,8 +84,24 @@ def compare_period(
         sorted(discrepancies, key=lambda one: (one.is_query, one.first_day)),
         download.compute_balance(last_day),
         compute_books_on(view, linked.terms.asset, linked.holder, last_day),
-        [*_list_warnings(matcher, download), *describe_other_accounts(download)],
+        [
+            *([] if posted_since is None else _warn_of_back_dating(view, account, first_day, posted_since)),
+            *_list_warnings(matcher, download),
+            *describe_other_accounts(download),
+        ],
     )
+
+
+def _warn_of_back_dating(view: View, account: int, first_day: int, posted_since: int) -> list[Message]:
+    """Warn of new entries on days before the download, where a false credit and an equal debit can hide."""
+    newest = (item for __, item in ITEMS.scan_down(view, COUNTER.get_count(view, "items")) if item.key)
+    recent = takewhile(lambda item: item.posted >= posted_since, newest)
+    days = [item.day for item in recent if item.account == account and item.day < first_day]
+    text = _(
+        "Entries that were posted during this review's period go back to {day}, and {count:,} of them were "
+        "not compared. Download from that day."
+    )
+    return [text(day=format_day(min(days)), count=len(days))] if days else []
 
 
 def _list_warnings(matcher: Matcher, download: Download) -> list[Message]:

@@ -90,7 +90,7 @@ def compare_statements(
         name, first = format_line(linked["name"]), max(since, linked["startDay"] + 1)
         if linked["account"] in files:
             one, said = compare_files(
-                actor, str(linked["account"]), files[linked["account"]], Options(), "", {}
+                actor, str(linked["account"]), files[linked["account"]], Options(), "", {"postedSince": since}
             )
             found.append(one)
             lines += said

@@ -37,6 +37,7 @@ class StatementComparisonParams(FilesParams, kw_only=True):
 
     account: AccountNumber
     until: DayNumber | None = None
+    posted_since: DayNumber | None = None
 
 
 class ComparedPeriod(Form):
@@ -82,10 +83,11 @@ async def compare_statement(call: Call, params: StatementComparisonParams) -> St
                 PayerNotes(call.service.directory.open_files(view)),
             )
             today = make_moment(call, view).today
-            return compare_period(view, account, download, payers, notes, today, params.since, params.until)
+            days = (params.since, params.until, params.posted_since)
+            return compare_period(view, account, download, payers, notes, today, *days)
 
     ticket = call.height if params.ticket is None else min(params.ticket, call.height)
-    name = ("statement comparison", files_name, params.until, ticket)
+    name = ("statement comparison", files_name, params.until, params.posted_since, ticket)
     found = await call.service.report_worker.make_report(name, make, REPORT_WAIT_SECONDS)
     if found is None:
         return StatementComparison(ticket, None)
@@ -105,6 +107,7 @@ async def compare_statement(call: Call, params: StatementComparisonParams) -> St
 
 
 _TEXTS: Final = {
+    "postedSince": "warn of entries that were posted from this day on, and are dated before the files",
     "offset": "of the first row of each list",
     "dates": "the order of day and month, where the file leaves it open",
     "columns": "what each column of a table holds, as for coop bank read",

@@ -12,6 +12,7 @@ from node.backoffice.bank.matching import EQUAL_DAYS_MAX
 from node.backoffice.bank.payers import Payers
 from node.backoffice.bank.suggestions import AwaitedDebits, suggest
 from node.client.statements.model import Options
+from node.common.journal.postings import format_day
 from node.common.rpc_errors import RpcFailure
 from protocol.contracts.bank.keys import key_by_position, key_by_receipt
 from protocol.contracts.bank.records import REVERSAL_DAYS_MAX, Row, Target, TargetKind
@@ -77,8 +78,8 @@ class Scene:
         self.post(*periods)
         return [(one.kind, one.posted.entry.day - self.start) for one in found]
 
-    def compare(self, first, last):
-        office, period = self.office, (self.start + first, self.start + last)
+    def compare(self, first, last, posted_since=None):
+        office, period = self.office, (self.start + first, self.start + last, posted_since)
         download = self.read((first, last))
         return compare_period(
             office.view, office.account, download, Payers(), office.notes, self.coop.today, *period
@@ -320,6 +321,25 @@ def test_the_statement_corrects_the_amounts_and_days_of_a_connector():
         assert coop.do(key, c("bank.post_confirmed", account, to_value(row)))
     assert sorted(scene.correct_and_post((1, 3))) == [("amount", 1), ("day", 2), ("missing", 1)]
     assert scene.gains == [600, 0, 51]
+
+
+def test_a_review_names_the_day_to_which_false_entries_were_back_dated():
+    scene = Scene("mt940")
+    scene.pay(2, 0, 100), scene.pay(5, 0, 100)
+    scene.post((1, 5))
+    scene.bank.today += 3
+    scene.office.catch_up()
+    scene.pay(7, 0, 100)
+    scene.post((6, 8))
+    assert not scene.compare(6, 8, scene.coop.today).warnings
+    day, friend = scene.start + 3, Target(TargetKind.MEMBER, scene.bank.members[1])
+    rows = [(5_000_00, friend), (-5_000_00, Target(TargetKind.GENERAL, int(Chart.INVESTMENTS)))]
+    rows = [Row(key_by_position(day, one, 9), day, one, to) for one, to in rows]
+    import_rows(scene.coop, rows, scene.office.account)
+    (warning,) = scene.compare(6, 8, scene.coop.today).warnings
+    assert f"go back to {format_day(day)}, and 2 of them" in warning.render("en")
+    found = scene.compare(3, 8, scene.coop.today)
+    assert (found.agrees, found.warnings) == (False, [])
 
 
 def test_a_supervisor_sees_what_only_the_bank_has_and_credits_that_it_does_not_confirm():

@@ -71,6 +71,8 @@ def test_a_director_compares_a_period_and_does_not_sign_a_review_that_disagrees(
     assert "do not agree" in refusal(april, "d0", f"controls review --sign --statement main={second}")
     said = april.ok("d0", "controls review --statement main=first.csv")
     assert "The books agree" in said and "The days after 2027-03-17 were not compared" in said
+    later = write_table("later.csv", (18, "1.00", "a"))
+    assert "go back to 2027-03-16" in april.run("d0", f"controls review --statement main={later}").text
 
 
 def test_an_auditor_compares_only_the_days_of_the_engagement(april):

@@ -3,7 +3,7 @@ import { act } from '../../act.js';
 import { unhex } from '../../codec.js';
 import { signButton } from '../../controls.js';
 import { h } from '../../dom.js';
-import { date, language, t } from '../../i18n.js';
+import { date, dayOf, language, t } from '../../i18n.js';
 import { me } from '../../me.js';
 import { decodeProgram } from '../../methods/programs.js';
 import { ask, call } from '../../rpc.js';
@@ -59,7 +59,7 @@ export async function loadReview([through]) {
       id,
       review.items.filter(({ counted }) => counted.length > 0 === isCounted),
     );
-  const compared = await loadStatementComparison();
+  const compared = await loadStatementComparison(dayOf(review.since));
   const lists = { counted: await part('counted', true), others: await part('others', false) };
   return { review, waiting, last, compared, ...lists };
 }

@@ -3,7 +3,7 @@ import { act } from '../../act.js';
 import { FindingState, FindingWeight } from '../../constants.js';
 import { clearDraft, draft, form, signButton } from '../../controls.js';
 import { h, redraw } from '../../dom.js';
-import { DAY, date, t, today } from '../../i18n.js';
+import { DAY, date, dayOf, t, today } from '../../i18n.js';
 import { me } from '../../me.js';
 import { call } from '../../rpc.js';
 import { list } from '../list.js';
@@ -41,7 +41,6 @@ function excerpt(one) {
 }
 
 function findingList({ findings, base, chosen }, corner) {
-  const dayOf = (time) => Math.floor((time + me.coop.utcOffset) / DAY);
   return panel(
     t('audit.tab.findings'),
     corner,

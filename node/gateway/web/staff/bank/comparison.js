@@ -14,12 +14,13 @@ import { discrepancyList, moreRows } from './discrepancies.js';
 import { detailsCell, forgetFiles, readingOptions } from './preview.js';
 import { dropZone, uploadFile } from './upload.js';
 
-export async function loadStatementComparison() {
+/** @param {number} [postedSince] the first day of the review that the comparison belongs to */
+export async function loadStatementComparison(postedSince) {
   const { linked } = await ask({ 'linked?': ['bank_accounts'] });
   const accounts = inCurrency(linked ?? []).filter(({ kind }) => kind !== 'token');
   if (!draft.statement?.compared) return { accounts };
   const { compared: account, files, options } = draft.statement;
-  const params = { account, files, ...options };
+  const params = { account, files, postedSince, ...options };
   return { accounts, outcome: await loadReport('bank_compareStatement', params, ({ comparison }) => comparison) };
 }
 

@@ -40,12 +40,13 @@ class AwaitedDebits:
         self._awaited = defaultdict[tuple[int, int], dict[Target, int]](dict)
         sent = [(number, row) for number, row in list_under_way(view) if row.state in AWAITING_BANK]
         for number, row in sorted(sent, key=lambda one: one[1].state != PayoutState.UNKNOWN):
-            self._awaited[row.account, row.amount][Target(TargetKind.PAYOUT, number)] = compute_first_day(row)
+            target = Target(TargetKind.PAYOUT, number)
+            self._awaited[row.account, row.amount][target] = compute_first_day(view, row)
         for batch, row in {row.batch: row for _, row in sent}.items():
             target = Target(TargetKind.PAYOUT_BATCH, batch)
             for amount in list_batch_debits(view, batch):
                 if amount != row.amount:  # Otherwise its only pay-out is listed already.
-                    self._awaited[row.account, amount][target] = compute_first_day(row)
+                    self._awaited[row.account, amount][target] = compute_first_day(view, row)
 
     def list_targets(self, item: Item) -> list[Target]:
         """List those whose debit an unexplained item may be."""

@@ -26,8 +26,9 @@ from protocol.contracts.bank.connector_records import (
 )
 from protocol.contracts.bank.errors import BankError
 from protocol.contracts.bank.events import Assigned
+from protocol.contracts.bank.payout_debits import compute_first_day
 from protocol.contracts.bank.payout_entries import list_fitting
-from protocol.contracts.bank.payout_records import PayoutState
+from protocol.contracts.bank.payout_records import AWAITING_BANK
 from protocol.contracts.bank.placing import assign_item, check_day, post_entry
 from protocol.contracts.bank.records import (
     BOOKKEEPER,
@@ -197,7 +198,8 @@ def post_confirmed(ctx: Context, account: AccountId, row: Row) -> bool:
 def _settle_open_debit(ctx: Context, account: int, row: Row) -> bool:
     """Pay a connector's pay-out with the untouched open debit that has its receipt; returns whether it did.
 
-    A returned pay-out is left alone, because that is what officers' reopening of its debit makes of it.
+    No statement can show that the receipt is another payment's. So the pay-out must still be on hold, and
+    the debit no older than it.
     """
     view, target = ctx.view, row.target
     if row.amount >= 0 or target != Target(TargetKind.PAYOUT, target.number):
@@ -205,9 +207,9 @@ def _settle_open_debit(ctx: Context, account: int, row: Row) -> bool:
     fitting, items = list_fitting(view, account, target, row.amount), list_entry_items(view, account, row.key)
     if not fitting or len(items) != 1 or SENT_PAYOUTS.get(view, SENT_PAYOUTS.key(target.number)) is None:
         return False
-    ((number, item),) = items
+    ((number, item),), ((_, payout),) = items, fitting
     is_untouched = item.target.kind == TargetKind.SUSPENSE and item.amount == item.left == row.amount
-    if not is_untouched or fitting[0][1].state == PayoutState.RETURNED:
+    if not is_untouched or payout.state not in AWAITING_BANK or item.day < compute_first_day(view, payout):
         return False
     assign_item(ctx, number, -row.amount, target)
     ctx.emit(Assigned(number, number, item.asset, -row.amount))

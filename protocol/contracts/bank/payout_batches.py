@@ -202,7 +202,7 @@ def fail_payout(ctx: Context, payout: PayoutId) -> bool:
 def has_held_debit(view: View, payout: Payout) -> bool:
     """Return whether a connector has reported a debit of a sent pay-out's amount that is not posted yet."""
     rows = [held.row for held in list_held(view, payout.account)]
-    return any(row.amount == -payout.amount and row.day >= compute_first_day(payout) for row in rows)
+    return any(row.amount == -payout.amount and row.day >= compute_first_day(view, payout) for row in rows)
 
 
 @query(ID)

@@ -1,16 +1,20 @@
 """Debits that no reference has matched, and the pay-outs under way whose debits they may be."""
 
 from protocol.contracts.bank.payout_entries import list_named
-from protocol.contracts.bank.payout_records import AWAITING_BANK, Payout, PayoutState
+from protocol.contracts.bank.payout_records import AWAITING_BANK, Payout, PayoutState, get_payout_batch
 from protocol.contracts.bank.records import ITEMS, OPEN_ITEMS, Target, TargetKind, get_item
 from protocol.contracts.ledger.chart import Chart
 from protocol.money import SECONDS_PER_DAY
 from protocol.vm.view import View
 
 
-def compute_first_day(payout: Payout) -> int:
-    """Compute the first day that the debit of a sent pay-out can have, whatever the bank's time zone."""
-    return payout.sent // SECONDS_PER_DAY - 1
+def compute_first_day(view: View, payout: Payout) -> int:
+    """Compute the first day that the debit of a sent pay-out can have, whatever the bank's time zone.
+
+    A connector's pay-out counts from its request, because a restored ledger has it marked as sent anew.
+    """
+    is_by_file = payout.batch and get_payout_batch(view, payout.batch).sent
+    return (payout.sent if is_by_file else payout.requested) // SECONDS_PER_DAY - 1
 
 
 def list_batch_debits(view: View, batch: int) -> list[int]:
@@ -24,7 +28,7 @@ def list_batch_debits(view: View, batch: int) -> list[int]:
 def find_open_debit(view: View, payout: Payout) -> int | None:
     """Return the oldest unexplained debit that has the amount of a sent pay-out, or that of its batch."""
     amounts = [payout.amount, *list_batch_debits(view, payout.batch)]
-    start = (compute_first_day(payout), 0)
+    start = (compute_first_day(view, payout), 0)
     for *_, number in ITEMS.scan_index(view, OPEN_ITEMS, payout.asset, Chart.UNEXPLAINED_DEBITS, after=start):
         item = get_item(view, number)
         if item.account == payout.account and -item.left in amounts:

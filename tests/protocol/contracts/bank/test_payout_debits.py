@@ -111,6 +111,38 @@ def test_the_connector_settles_nothing_else(sent):
     assert open_items(sent) == waiting
 
 
+def test_the_connectors_key_cannot_charge_a_member_with_a_debit_from_before_the_pay_out(sent):
+    stolen = entry(sent, "STOLEN", -70_00, SUSPENSE)
+    import_rows(sent, [stolen], PAYBILL)
+    sent.wait(3 * DAY)
+    payout = connector.request(sent, 70_00)
+    sent.do(KEY, c("bank.report_payout", PAYBILL, payout, SENT, b"never sent"))
+    claimed = connector.Row(stolen.key, sent.today, -70_00, to_payout(payout))
+    assert post(sent, claimed) == ConnectorError.ENTRY_KNOWN
+    assert (money(sent, sent.payee)[0], len(open_items(sent))) == (sent.before, 1)
+
+
+def test_the_connectors_key_cannot_charge_a_member_whose_pay_out_has_failed(sent):
+    import_rows(sent, [], PAYBILL)
+    assert fail(sent, 1) == 0
+    sent.wait(20 * DAY)
+    import_rows(sent, [entry(sent, "STOLEN", -90_00, SUSPENSE)], PAYBILL)
+    assert post(sent, entry(sent, "STOLEN", -90_00, to_payout(1))) == ConnectorError.ENTRY_KNOWN
+    assert (money(sent, sent.payee), len(open_items(sent))) == ((sent.before, 0), 1)
+
+
+def test_a_debit_between_the_request_and_the_sending_that_a_restore_repeats_is_the_pay_outs(sent):
+    payout, debit = connector.request(sent, 70_00), entry(sent, "OUT2", -70_00, SUSPENSE)
+    sent.wait(3 * DAY)
+    sent.do(KEY, c("bank.report_payout", PAYBILL, payout, SENT, b"again"))
+    import_rows(sent, [debit], PAYBILL)
+    sent.wait(DAY)
+    import_rows(sent, [], PAYBILL)
+    assert fail(sent, payout) == DEBIT_OPEN
+    assert post(sent, connector.replace(debit, target=to_payout(payout))) is True
+    assert money(sent, sent.payee)[0] == sent.before - 70_00
+
+
 def test_a_debit_that_the_connector_has_reported_and_that_is_held_stops_the_failure(sent):
     paid = connector.replace(entry(sent, "OUT", -90_00, to_payout(1)), day=sent.today - 1)
     import_rows(sent, [], PAYBILL)

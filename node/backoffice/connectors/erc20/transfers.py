@@ -104,7 +104,7 @@ class TokenReader:
     """Reads what two endpoints agree on. Every method raises ProviderError if they do not.
 
     Attributes:
-        blocks_a_request: the longest range of blocks whose logs are requested at once. A refusal halves it.
+        blocks_a_request: the longest range of blocks whose logs are requested at once. A failure halves it.
     """
 
     def __init__(self, endpoints: Sequence[Endpoint], watched: Watched, blocks_a_request: int) -> None:
@@ -124,7 +124,8 @@ class TokenReader:
             try:
                 found, position = self._read_on(position, last + 1, final)
             except Unanswered as error:
-                if not ranges_read:
+                if not ranges_read:  # The range may take more time or more requests than an endpoint allows.
+                    self.blocks_a_request = (min(self.blocks_a_request, final.number - last) + 1) // 2
                     raise
                 return Reading(transfers, position, is_complete=False, failure=error.why)
             assert position.block is not None, "a range ends at a block"

@@ -2,7 +2,7 @@
 
 import json
 from collections.abc import Iterator
-from contextlib import ExitStack, closing
+from contextlib import ExitStack, closing, suppress
 
 import pytest
 from hypothesis import given
@@ -86,6 +86,22 @@ def test_a_long_way_is_read_in_bounded_ranges_and_a_refused_range_is_halved(netw
     network.relay.falsify = limit
     second = read(network, first.position)
     assert second.is_complete and [one.receipt for one in second.transfers] == [receipt]
+
+
+def test_a_range_that_needs_more_requests_than_an_endpoint_allows_is_read_in_parts(network):
+    receipts = [network.transfer(network.wallets[0], 1) for _ in range(12)]
+    network.finalise()
+    requests, found, position = network.relay.requests, [], Position()
+    network.relay.falsify = lambda request, answer: len(requests) > 13 and answer.pop("result")
+    with ExitStack() as stack:
+        both = [stack.enter_context(closing(Endpoint(*one))) for one in enumerate(network.urls, 1)]
+        reader = TokenReader(both, network.watched, 1_000)
+        for _ in range(10):
+            requests.clear()
+            with suppress(ProviderError):
+                transfers, position, *_ = reader.read(position)
+                found += [one.receipt for one in transfers]
+    assert found == receipts
 
 
 def test_whatever_one_endpoint_falsifies_stops_the_reading(network, monkeypatch):

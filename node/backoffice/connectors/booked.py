@@ -26,7 +26,8 @@ def find_booked(view: View, chain: bytes, account: int, asked: EntryQuestion) ->
     key, reference, found = from_hex(asked.key), parse_reference(asked.reference), BookedEntry("absent")
     target = None if reference is None else reference.target
     for number, payout in list_named(view, target) if target and target.kind == TargetKind.PAYOUT else ():
-        found.payout_id = identify_payout(view, chain, number, payout)
+        if payout.state != PayoutState.CANCELLED:  # Only after a restore can such a one have a debit.
+            found.payout_id = identify_payout(view, chain, number, payout)
         found.is_payout_paid = payout.state in (PayoutState.PAID, PayoutState.RETURNED)
     keys = list(takewhile(lambda one: ENTRIES.get(view, ENTRIES.key(account, one)), walk_successors(key)))
     entry = ENTRIES.get(view, ENTRIES.key(account, keys[-1])) if keys else None

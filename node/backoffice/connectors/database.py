@@ -288,6 +288,26 @@ class ConnectorBook:
             if outcome.entry is not None:
                 self._add_entry(db, outcome.entry, now)
 
+    def has_debit(self, payout_id: str) -> bool:
+        """Return whether the provider has paid a pay-out, which a restored ledger may have forgotten."""
+        with self._transaction() as db:
+            query = "SELECT 1 FROM entries WHERE account = ? AND payout_id = ?"
+            return db.execute(query, (self._account, payout_id)).fetchone() is not None
+
+    def has_requested(self, payout_id: str) -> bool:
+        """Return whether a request to pay a pay-out may have left."""
+        with self._transaction() as db:
+            query = "SELECT 1 FROM paths WHERE account = ? AND payout_id = ? AND purpose = ?"
+            return db.execute(query, (self._account, payout_id, Purpose.SEND)).fetchone() is not None
+
+    def awaits_answer(self, now: int) -> bool:
+        """Return whether the last question about a pay-out may still be answered."""
+        return now < int(self.get_note("answer awaited until") or 0)
+
+    def await_answer(self, until: int) -> None:
+        """Note until when an answer to a question is awaited; 0: none is."""
+        self.put_note("answer awaited until", str(until))
+
     def keep_payouts(self, ids: Collection[str]) -> None:
         """Forget all pay-outs but some. The secret paths stay, since a result may still come."""
         with self._transaction() as db:

@@ -61,6 +61,8 @@ class Inbox:
         reply, now = self._connector.on_callback(request), int(time.time())
         if reply.outcome is not None and request.payout is not None:
             record_outcome(self._book, request.payout, reply.outcome, now)
+            if request.purpose is Purpose.ASK:
+                self._book.await_answer(0)
             self._on_result()
         if reply.announcement is not None:
             self._book.announce(reply.announcement, now)

@@ -6,6 +6,7 @@
 3. Whatever is not a definite answer is `unknown`. The provider is then asked, and nothing is sent again.
 
 The next pay-out waits for the result of the last, so a failure of the service affects only one of them.
+Questions are asked one at a time too, since each of them carries the password.
 """
 
 from collections.abc import Iterator
@@ -28,7 +29,7 @@ from node.client.errors import Refused
 from node.client.json_values import to_hex
 from node.common.i18n.message import _
 from node.common.log import get_logger
-from node.common.outages import Outage, add_failure
+from node.common.outages import Outage, add_failure, end_pause
 from protocol.contracts.bank.connector_payouts import report_payout
 from protocol.contracts.bank.connector_records import PayoutReport
 from protocol.contracts.bank.references import format_reference
@@ -45,12 +46,13 @@ class PayoutSender:
     """Takes each pay-out of a linked account one step further.
 
     Attributes:
-        awaits_result: the next pay-out is held up by nothing but the result of the last.
+        awaits_result: the next pay-out or question is held up by nothing but the result of the last.
     """
 
     def __init__(self, connector: PayingConnector, book: ConnectorBook, chain: Chain) -> None:
         self._connector, self._book, self._chain = connector, book, chain
         self._refused: dict[int, tuple[int, str]] = {}
+        self._questions: list[tuple[Payout, Progress]] = []
         self.awaits_result = False
 
     def advance(self, work: ConnectorWork, now: int) -> dict[str, str]:
@@ -59,6 +61,7 @@ class PayoutSender:
         book.keep_payouts({one.id for one in work.payouts})
         self._refused = {n: one for n, one in self._refused.items() if n in listed and now < one[0]}
         queue, is_in_flight = list[ConnectorPayout](), False
+        self._questions = []
         for one in work.payouts:
             progress = None if one.state == "ready" else book.open_payout(one.id, Stage.UNKNOWN)
             if one.payout in self._refused:
@@ -71,11 +74,12 @@ class PayoutSender:
                 else:
                     why = _("this node's member directory does not have its destination.")
                     self._refused[one.payout] = (now, str(why))
+        is_question_waiting = self._ask_next(now)
         while queue and not is_in_flight and not book.is_paused(Service.PAYOUTS, now):
             one = queue.pop(0)
             with self._noting_refusal(one, now):
                 is_in_flight = self._send(work, one, now)
-        self.awaits_result = is_in_flight and bool(queue)
+        self.awaits_result = is_question_waiting or (is_in_flight and bool(queue))
         if not (queue or is_in_flight or book.is_paused(Service.PAYOUTS, now)):
             book.put_outage(Service.PAYOUTS, None)
         if all(one.state == "ready" for one in work.payouts):
@@ -95,8 +99,11 @@ class PayoutSender:
         try:
             self._connector.connect()
             if one.state == "ready":
-                claim = book.open_payout(one.id, Stage.CLAIMED).claim
+                claim = book.open_payout(
+                    one.id, Stage.PAID if book.has_debit(one.id) else Stage.CLAIMED
+                ).claim
                 self._chain.run(report_payout.instruction(work.account, one.payout, PayoutReport.SENT, claim))
+            is_repeated = book.has_requested(one.id)
             path = book.make_path(Purpose.SEND, payout, now)
             has_begun = book.move_payout(one.id, Stage.CLAIMED, Stage.SENDING, now + RESULT_SECONDS)
             if not has_begun:
@@ -107,41 +114,50 @@ class PayoutSender:
             if has_begun:
                 book.move_payout(one.id, Stage.SENDING, Stage.CLAIMED, 0)
             return False
+        if is_repeated and outcome.status is Status.REFUSED:  # The earlier request may have been paid.
+            outcome = outcome._replace(status=Status.UNKNOWN)
         record_outcome(book, payout, outcome, now)
         return True
 
     def _follow(self, work: ConnectorWork, one: ConnectorPayout, progress: Progress, now: int) -> bool:
-        """Report on a pay-out that has been sent, and ask about it; returns whether its result is awaited."""
-        payout, is_own = _describe(work, one)._replace(destination=""), to_hex(progress.claim) == one.claim
+        """Report on a sent pay-out, and note if a question is due; returns whether its result is awaited."""
+        payout = _describe(work, one)._replace(destination="")
         if progress.stage is Stage.REFUSED:
             self._report(work.account, payout, PayoutReport.FAILED)
         elif progress.stage is Stage.ACCEPTED and now < progress.ask_at:
             return True
-        elif progress.stage is not Stage.PAID and _is_in_doubt(progress, is_own, now - one.changed):
+        elif progress.stage is not Stage.PAID and _is_in_doubt(one, progress, now):
             if progress.stage is Stage.ACCEPTED:
                 record_outcome(self._book, payout, Outcome(Status.UNKNOWN), now)
             if one.state == "sent":
                 self._report(work.account, payout, PayoutReport.UNKNOWN)
+            if progress.stage is not Stage.UNKNOWN:
+                self._book.move_payout(payout.id, progress.stage, Stage.UNKNOWN, 0)
             if not progress.questions or now >= progress.ask_at:
-                self._ask(payout, progress, now)
+                self._questions.append((payout, progress))
         return False
 
-    def _ask(self, payout: Payout, progress: Progress, now: int) -> None:
-        book, outage = self._book, self._book.find_outage(Service.PAYOUTS)
-        if progress.stage is not Stage.UNKNOWN:
-            book.move_payout(payout.id, progress.stage, Stage.UNKNOWN, 0)
+    def _ask_next(self, now: int) -> bool:
+        """Ask the question that has been due for longest; returns whether another waits for an answer."""
+        book = self._book
+        if book.awaits_answer(now):  # This comes first, since an answer ends it only after saving its pause.
+            return bool(self._questions)
+        outage = book.find_outage(Service.PAYOUTS)
         is_locked_out = outage is not None and outage.cause == "credentials" and now < outage.paused_until
-        if is_locked_out or book.is_paused(Service.STATUS, now):
-            return
+        if not self._questions or is_locked_out or book.is_paused(Service.STATUS, now):
+            return False
+        payout, progress = min(self._questions, key=lambda one: one[1].ask_at if one[1].questions else 0)
         book.note_question(payout.id, now + ASK_SECONDS[min(progress.questions, len(ASK_SECONDS) - 1)])
+        book.await_answer(now + ASK_SECONDS[0])
         try:
             self._connector.ask(payout, book.make_path(Purpose.ASK, payout, now))
         except ProviderError as error:
-            book.put_outage(
-                Service.STATUS, add_failure(book.find_outage(Service.STATUS), str(error.why), now)
-            )
-        else:
-            book.put_outage(Service.STATUS, None)
+            before = book.find_outage(Service.STATUS)
+            book.put_outage(Service.STATUS, add_failure(before, str(error.why), now))
+            book.await_answer(0)
+            return False
+        book.put_outage(Service.STATUS, None)
+        return len(self._questions) > 1
 
     def _report(self, account: int, payout: Payout, report: int) -> None:
         self._chain.run(report_payout.instruction(account, payout.number, report, b""))
@@ -174,6 +190,10 @@ def _must_last(outage: Outage | None, now: int) -> bool:
 
 def _pause(book: ConnectorBook, cause: Cause, why: str, now: int) -> None:
     before = book.find_outage(Service.PAYOUTS)
+    if (
+        before is not None and cause == "credentials"
+    ):  # It replaces any other cause, as it stops questions too.
+        before = end_pause(before)
     book.put_outage(
         Service.PAYOUTS, add_failure(before, str(why), now, PAUSES[cause].shortest_seconds, cause)
     )
@@ -189,7 +209,7 @@ def _is_unsent(one: ConnectorPayout, progress: Progress) -> bool:
     return progress.stage is Stage.CLAIMED and to_hex(progress.claim) == one.claim and bool(one.phone)
 
 
-def _is_in_doubt(progress: Progress, is_own: bool, seconds_since_change: int) -> bool:
+def _is_in_doubt(one: ConnectorPayout, progress: Progress, now: int) -> bool:
     """Return whether to stop waiting for a result. Another connector gets time to receive its own."""
-    has_no_answer = is_own and progress.stage is not Stage.CLAIMED
-    return has_no_answer or progress.questions > 0 or seconds_since_change >= RESULT_SECONDS
+    has_no_answer = to_hex(progress.claim) == one.claim and progress.stage is not Stage.CLAIMED
+    return has_no_answer or one.state == "unknown" or now - one.changed >= RESULT_SECONDS

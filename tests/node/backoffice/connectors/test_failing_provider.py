@@ -11,7 +11,14 @@ from node.common.outages import compute_retry_delay
 from node.common.service_health import CONNECTOR_FAILING_SECONDS, list_connector_warnings
 from protocol.contracts.bank.references import format_reference
 from tests.node.backoffice.connectors.daraja import B2C, PULL, STATUS, Plan
-from tests.node.backoffice.connectors.mobile_money_day import TREASURER, free, settle, state_of, withdraw
+from tests.node.backoffice.connectors.mobile_money_day import (
+    TREASURER,
+    free,
+    phone_of,
+    settle,
+    state_of,
+    withdraw,
+)
 from tests.protocol.founded import DAY
 
 PAYER = format_reference("M", 34)
@@ -91,6 +98,63 @@ def test_a_wrong_password_is_not_repeated_in_status_queries(machine):
     for seconds in (RESULT_SECONDS, 3_600, 3_600):
         wait(machine, seconds)
     assert (daraja.wrong_logins, state_of(coop, 1)) == (1, "unknown")
+
+
+def leave_unknown(machine, amounts):
+    """Let Daraja pay some amounts, and answer neither the requests nor the questions about them."""
+    for amount in amounts:
+        machine.daraja.plans.append(Plan(callback="timeout", answers_status=False))
+        withdraw(machine.town.coop, 33, amount)
+        wait(machine, 3_600)
+    assert {state_of(machine.town.coop, n + 1) for n in range(len(amounts))} == {"unknown"}
+
+
+def test_several_unknown_pay_outs_try_a_wrong_password_once_and_are_all_settled_later(machine):
+    coop, daraja = machine.town.coop, machine.daraja
+    leave_unknown(machine, ("100", "200", "300"))
+    right, daraja.credential = daraja.credential, "renewed in the portal"
+    for _ in range(2):
+        wait(machine, 3_600)
+    assert daraja.wrong_logins == 1
+    machine.coopd("bank retry")  # The operator has forgotten to renew the credential.
+    wait(machine, 3_600)
+    assert daraja.wrong_logins == 2
+    daraja.credential = right
+    daraja.conversations = {name: (Plan(), *rest) for name, (_, *rest) in daraja.conversations.items()}
+    machine.coopd("bank retry")
+    wait(machine, 3_600)
+    assert (list_states(coop), free(coop, 33), len(daraja.paid)) == (3 * ["paid"], 4_400_00, 3)
+
+
+def test_questions_that_get_no_answer_do_not_keep_another_from_being_asked(machine):
+    coop, daraja = machine.town.coop, machine.daraja
+    leave_unknown(machine, ("100", "200", "300"))
+    last = list(daraja.conversations)[-1]
+    daraja.conversations[last] = (Plan(), *daraja.conversations[last][1:])
+    for _ in range(3):
+        wait(machine, 3_600)
+    assert list_states(coop) == ["unknown", "unknown", "paid"]
+
+
+def test_a_wrong_password_stops_status_queries_during_another_pause_too(machine):
+    leave_unknown(machine, ["100"])
+    machine.daraja.plans.append(Plan(21))
+    withdraw(machine.town.coop, 33, "200")
+    wait(machine, 3_600)
+    machine.daraja.credential = "renewed in the portal"
+    for _ in range(3):
+        wait(machine, 3_600)
+    assert machine.daraja.wrong_logins == 1 and "password" in machine.status()["warnings"]["payouts"]
+
+
+def test_the_refusal_of_a_repeated_request_does_not_release_what_the_first_has_paid(machine):
+    coop, daraja = machine.town.coop, machine.daraja
+    daraja.plans.append(Plan(answer=(500, "500.003.03"), callback=None))
+    withdraw(coop, 33, "900")
+    settle(machine)
+    daraja.refuse = lambda path, body: path == B2C and (403, "403.001.01")
+    wait(machine, 60)
+    assert (daraja.paid, state_of(coop, 1), free(coop, 33)) == ([(phone_of(33), 900)], "paid", 4_100_00)
 
 
 def test_an_empty_float_fails_one_pay_out_and_the_others_follow_by_themselves(machine):

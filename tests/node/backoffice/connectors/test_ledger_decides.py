@@ -20,6 +20,7 @@ from tests.node.backoffice.connectors.mobile_money_day import (
     TREASURER,
     enter_members,
     free,
+    member,
     phone_of,
     settle,
     state_of,
@@ -128,7 +129,7 @@ def test_only_the_connector_asks_about_entries_and_only_about_so_many(machine):
 
 
 @contextmanager
-def restore(machine, paybill_coop, monkeypatch):
+def restore(machine, paybill_coop, monkeypatch, in_backup=lambda coop: None):
     """Serve the ledger as it was before the connector's work, an hour later, to the same connector."""
     folder, now = machine.town.folder / "restored", machine.town.coop.time
     folder.mkdir()
@@ -136,6 +137,7 @@ def restore(machine, paybill_coop, monkeypatch):
     for town in map(enter_members, open_town(paybill_coop, folder, monkeypatch)):
         machine.town = town
         machine.appoint(PAYBILL)
+        in_backup(town.coop)
         town.coop.wait(now + 3_600 - town.coop.time)
         yield town
 
@@ -159,6 +161,32 @@ def test_after_a_restore_nobody_is_debited_for_another_members_pay_out(
         assert daraja.paid == [(phone_of(33), 1_000), (phone_of(35), 1_000)]
         assert (state_of(coop, 1), free(coop, 35), free(coop, 34)) == ("paid", 200_00, 70_00)
         assert abs(total(coop, 1620)) == keeps_state * 1_000_00, "the lost pay-out waits for officers"
+
+
+@pytest.mark.parametrize("is_cancelled", [False, True])
+def test_a_paid_pay_out_that_a_restore_has_made_a_request_again(
+    machine, paybill_coop, monkeypatch, is_cancelled
+):
+    daraja, requested = machine.daraja, machine.town.coop.time + 600
+    daraja.refuses_duplicates = False  # So that only the connector prevents a second payment.
+
+    def request(coop):
+        coop.wait(requested - coop.time)
+        return coop.ask("bank", "payout", withdraw(coop, 33, "1000")).requested
+
+    first = request(machine.town.coop)
+    settle(machine)
+    with restore(machine, paybill_coop, monkeypatch, in_backup=request) as town:
+        coop = town.coop
+        assert coop.ask("bank", "payout", 1).requested == first
+        if is_cancelled:
+            coop.do(member(33), c("bank.cancel_payout", member(33), 1))
+        settle(machine)
+        assert daraja.paid == [(phone_of(33), 1_000)]
+        assert (free(coop, 33), abs(total(coop, 1620))) == (
+            (5_000_00, 1_000_00) if is_cancelled else (4_000_00, 0)
+        )
+        assert (machine.status()["refused"], machine.status()["differences"]) == ([], [])
 
 
 @pytest.mark.parametrize("other", ["phone", "time"])

@@ -33,7 +33,10 @@ def write_pain001(order: Order, version: Version) -> bytes:
     _check_order(order)
     sepa = [transfer for transfer in order.transfers if _is_sepa(order, transfer)]
     is_all_sepa = len(sepa) == len(order.transfers)
-    name = _write_text(order.payer.name, HOLDER_CHARS_MAX, _("the co-op's name"), for_sepa=bool(sepa))
+    spelled = (
+        spell_for_sepa(order.payer.name) if sepa else None
+    )  # Its own bank knows a name in another script.
+    name = clean_text(spelled or order.payer.name, HOLDER_CHARS_MAX).rstrip()
     document = ET.Element("Document", xmlns=_NAMESPACE + version)
     root = add(document, "CstmrCdtTrfInitn")
     header = add(root, "GrpHdr")

@@ -78,7 +78,6 @@ def test_pain001_passes_its_schema_with_and_without_ibans(version: Version) -> N
         (pay_to(SWISS), "outside the EEA needs the co-op's address"),
         (replace(SEPA, payer=Payer("Umoja", SWISS)), "outside the EEA needs the co-op's address"),
         (pay_to("NO9386011117947", "Łukasz Müller & 王"), "holder of RF33P0000003 in Latin letters"),
-        (replace(SEPA, payer=replace(SEPA.payer, name="合作社")), "name in Latin letters"),
         (replace(SEPA, asset=Asset("HOURS", 2)), "ISO 4217"),
         (replace(SEPA, asset=Asset("JPY", 2)), "700.05 JPY without rounding"),
         (
@@ -90,6 +89,11 @@ def test_pain001_passes_its_schema_with_and_without_ibans(version: Version) -> N
 def test_pain001_refuses_what_it_cannot_express(order: Order, cause: str) -> None:
     with pytest.raises(BadInput, match=cause):
         write_pain001(order, "09")
+
+
+def test_a_co_op_whose_name_has_no_latin_spelling_can_still_pay() -> None:
+    written = write_pain001(replace(SEPA, payer=replace(SEPA.payer, name="Кооперация Надежда")), "09")
+    assert (find(written, "Dbtr/Nm"), find(written, "SvcLvl/Cd")) == (["Кооперация Надежда"], ["SEPA"])
 
 
 @pytest.mark.parametrize("version", ["09", "03"])

@@ -43,6 +43,7 @@ class Line:
         can_fail: two officers can declare now that it has failed.
         failure: the request that declares so, while it waits for approval.
         debit: an unexplained debit that has its amount, or that of its batch.
+        has_debit: there is one, or a connector's debit of its amount waits for a treasurer.
     """
 
     number: int
@@ -53,6 +54,7 @@ class Line:
     can_fail: bool
     failure: Item | None
     debit: int | None
+    has_debit: bool
 
 
 @dataclass(frozen=True, slots=True)
@@ -125,13 +127,15 @@ def list_work(view: View, files: Files | None, now: int, utc_offset_seconds: int
         )
         is_overdue = newest is not None and newest.day > compute_day(row.sent, utc_offset_seconds)
         debit = find_open_debit(view, row) if row.state in AWAITING_BANK else None
-        is_lost = row.state in AWAITING_BANK and is_overdue and not (debit or has_held_debit(view, row))
+        has_debit = row.state in AWAITING_BANK and (debit is not None or has_held_debit(view, row))
+        is_lost = row.state in AWAITING_BANK and is_overdue and not has_debit
         can_fail = row.state == PayoutState.APPROVED or is_lost
         asset = read_asset(view, row.asset)
         is_reachable = destination is not None and not find_payout_obstacle(destination, asset, row.amount)
         is_ready = is_reachable and is_payable(view, row, terms, now)
         by_sepa = destination is not None and is_sepa(asset.symbol, destination.number)
-        return Line(number, row, destination, is_ready, by_sepa, can_fail, failures.get(number), debit)
+        failure = failures.get(number)
+        return Line(number, row, destination, is_ready, by_sepa, can_fail, failure, debit, has_debit)
 
     found = []
     for key, linked in ACCOUNTS.scan(view):

@@ -21,7 +21,8 @@ from node.client.arguments import pin_program
 from node.client.payouts import read_number
 from node.client.proven.records import check_currencies, refuse_answer
 from node.common.amounts import format_amount
-from node.common.failure import Exit, Failure
+from node.common.error_catalog import by_slug
+from node.common.failure import Exit, Failure, failure_of_entry
 from node.common.files import write_new
 from node.common.i18n.message import Message, _
 from node.common.i18n.shared_messages import NOTHING_SIGNED
@@ -284,6 +285,9 @@ def fail(payout: str, /, *, dry_run: bool = False) -> None:
     for account in actor.signer.call("payout_getWork")["accounts"]:
         for row in [*account["singles"], *[row for batch in account["batches"] for row in batch["payouts"]]]:
             if row["payout"] == number:
+                if row.get("hasDebit"):  # Version 1 of the contract does not check this.
+                    rule = {"rule": "bank.open_debit" if row["debit"] else "bank.held_debit"}
+                    raise failure_of_entry(by_slug("bank.debit_open"), session.terminal.language, rule)
                 check_currencies(actor.signer.context, actor.words)
                 check_shown(actor.signer.context, account, [row])
                 said = [

@@ -42,7 +42,8 @@ class PayoutLine(PayoutSummary):
     """A pay-out under way. `isReady`: it can be sent. `canFail`: two officers can declare it failed.
 
     `isSepa`: it is a SEPA credit transfer, which should share a batch only with others.
-    `debit` is an open item that has its amount, or that of its batch.
+    `debit` is an open item that has its amount, or that of its batch. `hasDebit`: there is one, or a
+    connector's debit of its amount waits for a treasurer.
     """
 
     owner: str
@@ -51,6 +52,7 @@ class PayoutLine(PayoutSummary):
     can_fail: bool
     failure: PayoutApproval | None
     debit: int | None
+    has_debit: bool
 
 
 class PayoutOpenBatch(Form):
@@ -105,6 +107,7 @@ def _write_lines(call: Call, lines: list[Line]) -> list[PayoutLine]:
             can_fail=line.can_fail,
             failure=_write_approval(call, line.failure),
             debit=line.debit,
+            has_debit=line.has_debit,
         )
         for line in lines
     ]

@@ -10,7 +10,9 @@ from node.client.destinations import Destination, write_destinations
 from node.client.directory_calls import read_calls
 from node.common.failure import Failure, slug_of
 from node.common.journal.postings import format_day
+from protocol.contracts.bank import payout_batches
 from protocol.contracts.bank.records import AccountKind
+from protocol.contracts.bank.rules import BankRules
 from protocol.contracts.charging.records import Occasion, Price
 from protocol.contracts.ledger.chart import Chart
 from tests.node.backoffice.payouts.test_payout_files import SWISS, TURKISH, find, load_schema
@@ -98,6 +100,19 @@ def test_details_that_the_member_has_not_signed_are_never_written(town, tmp_path
     town.ok("m6", f"{WRITE} a.xml")
     assert find((tmp_path / "a.xml").read_bytes(), "EndToEndId") == ["RF60P0000002"]
     assert money(town.coop, person("m4"))[1] == 0
+
+
+def test_an_open_debit_stops_a_failure_under_the_first_version_of_the_contract_too(town, monkeypatch):
+    monkeypatch.setattr(payout_batches, "get_rules", lambda ctx: BankRules.at(1))
+    approve_two(town)
+    town.ok("m6", f"{WRITE} a.xml")
+    town.coop.wait(DAY)
+    import_rows(town.coop, [])
+    town.file("m6", "bank payout fail 1")
+    import_rows(town.coop, [row(town.coop, -700_00)])
+    for officer, payout in (("m1", 1), ("m6", 2)):
+        assert "bank.debit_open" in refused(town, officer, f"--yes bank payout fail {payout}")
+    assert states(town.coop, 1, 2) == ["sent", "sent"]
 
 
 def test_a_member_sees_the_charges_and_cancels(town):

@@ -286,8 +286,9 @@ def fail(payout: str, /, *, dry_run: bool = False) -> None:
         for row in [*account["singles"], *[row for batch in account["batches"] for row in batch["payouts"]]]:
             if row["payout"] == number:
                 if row.get("hasDebit"):  # Version 1 of the contract does not check this.
-                    rule = {"rule": "bank.open_debit" if row["debit"] else "bank.held_debit"}
-                    raise failure_of_entry(by_slug("bank.debit_open"), session.terminal.language, rule)
+                    rule = "bank.open_debit" if row["debit"] else "bank.held_debit"
+                    entry = by_slug("bank.debit_open")
+                    raise failure_of_entry(entry, session.terminal.language, {"rule": rule})
                 check_currencies(actor.signer.context, actor.words)
                 check_shown(actor.signer.context, account, [row])
                 said = [

@@ -33,9 +33,8 @@ def write_pain001(order: Order, version: Version) -> bytes:
     _check_order(order)
     sepa = [transfer for transfer in order.transfers if _is_sepa(order, transfer)]
     is_all_sepa = len(sepa) == len(order.transfers)
-    spelled = (
-        spell_for_sepa(order.payer.name) if sepa else None
-    )  # Its own bank knows a name in another script.
+    # A co-op's name in another script stays as it is, since its own bank knows it by that name.
+    spelled = spell_for_sepa(order.payer.name) if sepa else None
     name = clean_text(spelled or order.payer.name, HOLDER_CHARS_MAX).rstrip()
     document = ET.Element("Document", xmlns=_NAMESPACE + version)
     root = add(document, "CstmrCdtTrfInitn")

@@ -139,7 +139,7 @@ async function settle(sent, receipt, slip) {
   if (!receipt) return showUnknown(sent, async () => settle(sent, await resend(sent), slip));
   release(sent);
   await mustSucceed(receipt);
-  return slip.finish ? slip.finish(receipt) : showDone(sent, receipt, slip);
+  return slip.finish ? slip.finish(receipt) : showDone(sent, receipt, { printed: slip.printed });
 }
 
 /** Another tab may have settled this transaction already, and kept a new one. */
@@ -157,7 +157,7 @@ const resend = (sent) =>
     return null;
   });
 
-/** @param {any} sent @param {any} receipt @param {Slip & {title?: string, note?: any}} slip */
+/** @param {any} sent @param {any} receipt @param {Slip & {title?: string, note?: any}} shown */
 function showDone({ id, said, saidDone = said, inWords, isWithdrawal }, receipt, { printed, title, note }) {
   const { time } = me.coop;
   const has = (name) => receipt.events.some(({ event }) => event === name);

@@ -11,6 +11,8 @@ import pytest
 from node.backoffice.disclosure import GROUP_MEMBERS_MIN, list_hidden
 from node.backoffice.importer.parsing.reader import MEMBERS_MAX
 from node.backoffice.terms.templates import find_template
+from node.client.statements.reading import DOWNLOAD_BYTES_MAX
+from node.common.spreadsheets.sheets import CELLS_MAX
 from node.wallet.activation import DESK, letter_policy
 from protocol import params
 from protocol.chain.validators import EngineKind, EpochRecord
@@ -172,5 +174,7 @@ def test_the_limits() -> None:
         "Candidates in an election": CANDIDATES_MAX,
         "Seats in an election": SEATS_MAX,
         "Members in an import": MEMBERS_MAX,
+        "Megabytes of statement files in one import, unpacked": DOWNLOAD_BYTES_MAX // 1_000_000,
+        "Cells of a CSV file or a workbook": CELLS_MAX,
     }
     assert f"receives {params.QUOTA_GAS_PER_DAY:,} gas a day" in read_page("limits")

@@ -133,6 +133,8 @@ def check_keys(config: Config) -> Iterator[Finding]:
     keys = OwnKeys(config, lambda: passphrase)
     for key in keys.list():
         keys.load(key)
+    if not keys.list():
+        ring.load(CONSENSUS_KEY, passphrase)  # Its refusal names the missing key.
     if not ring.entry(NODE_KEY).encrypted:
         yield warn(
             "keys",

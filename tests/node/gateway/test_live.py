@@ -110,7 +110,7 @@ def test_subscriptions_have_a_limit_and_topics_must_exist(gateway: Any) -> None:
     async def use(host: str, port: int) -> None:
         async with websockets.connect(f"ws://{host}/ws") as socket:
             assert (await ask(socket, "coop_subscribe", topic="weather"))["code"] == 1005
-            assert (await ask(socket, "coop_subscribe", topic="blocks", **{"from": "9.0"}))["code"] == 1004
+            assert (await ask(socket, "coop_subscribe", topic="blocks", **{"from": "9.0"}))["code"] == 1015
             for _ in range(SUBSCRIPTIONS_MAX):
                 assert isinstance(await ask(socket, "coop_subscribe", topic="blocks"), str)
             assert (await ask(socket, "coop_subscribe", topic="blocks"))["code"] == 1003
@@ -150,7 +150,7 @@ def test_sse_resumes_behind_the_last_event_id(gateway: Any) -> None:
 
 def test_sse_refuses_what_it_does_not_know(gateway: Any) -> None:
     assert gateway.request("GET", "/events?topic=weather").status_code == 400
-    assert gateway.request("GET", "/events?topic=blocks&from=9.0").json()["error"]["code"] == 1004
+    assert gateway.request("GET", "/events?topic=blocks&from=9.0").json()["error"]["code"] == 1015
     assert gateway.request("GET", "/events?topic=account:x").json()["error"]["code"] == 1130
 
 

@@ -11,8 +11,8 @@ from node.gateway.methods.due import make_moment
 from node.gateway.methods.staff.bank_forms import (
     AccountNumber,
     DayNumber,
+    DownloadedEntry,
     EntryDiscrepancy,
-    ListedEntry,
     open_payers,
     write_discrepancy,
 )
@@ -58,7 +58,7 @@ class ComparedPeriod(Form):
     discrepancy_count: int
     discrepancies: list[EntryDiscrepancy]
     unposted_count: int
-    unposted: list[ListedEntry]
+    unposted: list[DownloadedEntry]
 
 
 class StatementComparison(Form):
@@ -101,7 +101,7 @@ async def compare_statement(call: Call, params: StatementComparisonParams) -> St
             discrepancy_count=len(found.discrepancies),
             discrepancies=[write_discrepancy(call, view, account, one) for one in found.discrepancies[page]],
             unposted_count=len(found.unposted),
-            unposted=list(map(ListedEntry.of, found.unposted[page])),
+            unposted=list(map(DownloadedEntry.of, found.unposted[page])),
         )
     return StatementComparison(ticket, written)
 

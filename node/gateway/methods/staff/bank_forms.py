@@ -51,7 +51,7 @@ class SuggestedTarget(Form):
     text: str
 
 
-class ListedEntry(Form):
+class DownloadedEntry(Form):
     """An entry as a download lists it."""
 
     day: int
@@ -73,7 +73,7 @@ class EntryDiscrepancy(Form):
     day: int
     amount: str
     target: BankTarget
-    listed: ListedEntry | None
+    listed: DownloadedEntry | None
 
 
 def write_discrepancy(call: Call, view: View, account: int, discrepancy: Discrepancy) -> EntryDiscrepancy:
@@ -85,7 +85,7 @@ def write_discrepancy(call: Call, view: View, account: int, discrepancy: Discrep
         kind=discrepancy.kind,
         item=number,
         target=write_target(call, view, account, item.target, item.amount),
-        listed=None if listed is None else ListedEntry.of(listed),
+        listed=None if listed is None else DownloadedEntry.of(listed),
     )
 
 

@@ -26,7 +26,8 @@ def test_every_method_of_a_scope_exists_and_tells_its_day():
         if method.access.auditor
     }
     undated = [name for name in methods if not {"at", "id", "day"} & set(methods[name])]
-    of_screens = ("staff_", "directory_", "member_getPeriod")  # these show today, or name a period
+    # These show today, name a period, or show nothing.
+    of_screens = ("staff_", "directory_", "member_getPeriod", "bank_compareStatement", "bank_putFile")
     assert [name for name in undated if not name.startswith(of_screens)] == []
 
 

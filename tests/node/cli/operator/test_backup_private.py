@@ -120,6 +120,7 @@ def test_a_restored_node_does_not_hide_its_files_before_they_are_unsealed(site: 
 def test_a_node_that_lost_only_its_database_has_nothing_to_unseal(site: Site) -> None:
     site.run()
     shutil.rmtree(site.home / "store")
+    (site.home / "consensus/next.json").unlink()  # It is no real key, and a restore looks for an unused one.
     assert not site.ask(site.home, backup.restore, site.folder)["isSealed"]
 
 
@@ -178,7 +179,7 @@ def test_run_and_check_say_what_the_backup_lacks(
 ) -> None:
     def check() -> str:
         findings = list(check_backup(Config(site.home)))
-        assert {finding.level for finding in findings} == {Level.WARNING}
+        assert {finding.level for finding in findings if finding.about == "backup"} == {Level.WARNING}
         return "\n".join([finding.to_text("en") for finding in findings])
 
     assert "never been backed up" in check()

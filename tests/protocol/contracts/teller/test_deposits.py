@@ -232,7 +232,7 @@ def test_each_till_numbers_its_receipts_without_gaps(coop, member):
     coop.wait(DAY)
     take(coop, member, 7)
     numbers = list_receipts(View(coop.state), coop.till.address, 1, day)
-    assert numbers == range(first, first + 3) and (newest(coop), newest(coop, TILL2)) == (first + 3, 1)
+    assert numbers == [first, first + 1, first + 2] and (newest(coop), newest(coop, TILL2)) == (first + 3, 1)
     assert [receipt_of(coop, number).amount for number in numbers] == [5, 6, LARGE]
 
 

@@ -62,8 +62,7 @@ export const TEXTS = {
   'products.until': 'until {day}',
   'products.dismiss': 'End all roles',
   'products.lastNode':
-    'This dismisses the last directory node. Staff will see no names until another node begins, and all records are ' +
-    'wiped if none begins within 30 days.',
+    'This dismisses the last directory node. Staff will see no names until another node begins, and all records are wiped if none begins within 30 days.',
   'products.link': 'Link membership',
   'products.membership': 'Their membership, if it has another account (optional)',
   'products.tillHolds': 'The till holds {sum}.',

@@ -170,14 +170,16 @@ def _list_archives() -> tuple[bytes, ...]:
 
 
 def _table(data: bytes) -> object:
-    """Read a file as a payment list and as a payroll schedule, with and without named columns."""
+    """Read a file as a payment list or as a payroll schedule, with or without named columns.
+
+    Its length chooses one of the three, because the limit of CPU time is for one reading.
+    """
     asset, payee = Asset(1, "KES", 2), Address(bytes(20))
     payees = Payees(lambda numbers: dict.fromkeys(numbers, payee), lambda _: [], lambda _: payee)
-    for columns in ((), ("staff", "name", "amount", "amount")):
-        with suppress(Unreadable):
-            read_schedule("", data, asset, columns)
     with suppress(Unreadable):
-        return read_payments("", data, asset, payees)
+        if (way := len(data) % 3) == 0:
+            return read_payments("", data, asset, payees)
+        return read_schedule("", data, asset, () if way == 1 else ("staff", "name", "amount", "amount"))
     return None
 
 

@@ -56,6 +56,7 @@ PUBLISHED_TOTALS = {
 }
 NOT_ABOUT_A_MEMBER = {
     "audit_putEnvelope",
+    "chain_signRestart",
     "chain_submitEvidence",
     "claim_offer",
     "gov_castSecret",

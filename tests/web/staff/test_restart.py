@@ -1,5 +1,6 @@
 """Directors ratify a restart in their browsers while the node is stopped, and a member accepts it."""
 
+import re
 from textwrap import wrap
 
 import pytest
@@ -44,7 +45,8 @@ def test_a_passkey_a_browser_key_and_a_spare_code_sign_a_restart(office_without_
     shown = describe_restart(read_restart(file))
     open_restart(with_passkey).see(" ".join(wrap(shown["hash"][2:], 4)), "north", "0 of 2")
     inspect(with_passkey, "restart")
-    open_restart(with_browser_key).click("Sign as")
+    open_restart(with_browser_key).see("Sign as")
+    with_browser_key.click(re.search(r"Sign as .*?\(key \d{6}\)", with_browser_key.text())[0])
     with_browser_key.fill("Passphrase", PASSPHRASE)
     with_browser_key.click("Unlock")
     with_browser_key.see("1 of 2")

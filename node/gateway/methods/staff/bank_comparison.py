@@ -8,11 +8,13 @@ from node.gateway.directory_access import load_index
 from node.gateway.dispatch import Method, Scope
 from node.gateway.method_access import Access
 from node.gateway.methods.due import make_moment
+from node.gateway.methods.param_types import HeightParam
 from node.gateway.methods.staff.bank_forms import (
     AccountNumber,
     DayNumber,
     DownloadedEntry,
     EntryDiscrepancy,
+    Offset,
     open_payers,
     write_discrepancy,
 )
@@ -36,8 +38,11 @@ class StatementComparisonParams(FilesParams, kw_only=True):
     """An account, and uploaded files with the period for which they were downloaded."""
 
     account: AccountNumber
+    since: DayNumber | None = None
     until: DayNumber | None = None
     posted_since: DayNumber | None = None
+    ticket: HeightParam | None = None
+    offset: Offset = 0
 
 
 class ComparedPeriod(Form):
@@ -72,7 +77,7 @@ async def compare_statement(call: Call, params: StatementComparisonParams) -> St
     """Compare the books with uploaded files in both directions."""
     index, account = await load_index(call), params.account
     # The stored options are the choice of the officers whose work is being checked.
-    files_name, read_download = open_download(call, params, account, uses_stored=False)
+    files_name, read_download = open_download(call, params, account, params.since, uses_stored=False)
 
     def make() -> PeriodComparison:
         download = read_download()

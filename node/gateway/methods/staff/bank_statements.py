@@ -94,13 +94,12 @@ class FilesParams(Params, kw_only=True):
     dates: Literal["dmy", "mdy"] | None = None
     columns: ColumnNames | None = None
     closing: MinorUnits | None = None
-    since: DayNumber | None = None
-    ticket: HeightParam | None = None
-    offset: Offset = 0
 
 
 class _FilesParams(FilesParams, kw_only=True):
     difference: MinorUnits | None = None
+    ticket: HeightParam | None = None
+    offset: Offset = 0
 
 
 class LineAssignment(Params):
@@ -114,14 +113,16 @@ class StatementPreviewParams(_FilesParams, kw_only=True):
     """An account, and uploaded files with the options for reading them."""
 
     account: AccountNumber
-    until: DayNumber | None = None
     assignments: Annotated[list[LineAssignment], msgspec.Meta(max_length=LINES_MAX)] | None = None
+    since: DayNumber | None = None
+    until: DayNumber | None = None
 
 
 class StatementCheckParams(_FilesParams, kw_only=True):
     """A request, and the approver's own files with the options for reading them."""
 
     request: HeightParam
+    since: DayNumber | None = None
 
 
 class BankAccountParams(Params):
@@ -278,7 +279,7 @@ class _Built:
 
 
 def open_download(
-    call: Call, params: FilesParams, account: int, *, uses_stored: bool = True
+    call: Call, params: FilesParams, account: int, since: int | None, *, uses_stored: bool = True
 ) -> tuple[Hashable, Callable[[], Download]]:
     """Return a name for some uploaded files as they are to be read, and the function that reads them."""
     with call.view() as view:
@@ -298,13 +299,13 @@ def open_download(
     files = [call.service.statements.get(officer, digest) for digest in digests]
     closing = None if params.closing is None else int(params.closing)
     expected = Expected(terms.name, terms.kind, terms.numbers, asset.symbol, asset.decimals)
-    name = (officer, account, digests, options, closing, params.since)
-    return name, lambda: read_files(files, options, expected, closing).cover_since(params.since)
+    name = (officer, account, digests, options, closing, since)
+    return name, lambda: read_files(files, options, expected, closing).cover_since(since)
 
 
 async def _build(
     call: Call,
-    params: _FilesParams,
+    params: StatementPreviewParams | StatementCheckParams,
     account: int,
     until: int | None,
     typed: dict[bytes, str],
@@ -312,7 +313,7 @@ async def _build(
 ) -> tuple[int, _Built | None]:
     """Build a batch with the targets that its maker types, or with those of a statement that waits."""
     index, officer = await load_index(call), _find_officer(call)
-    files_name, read_download = open_download(call, params, account)
+    files_name, read_download = open_download(call, params, account, params.since)
     with call.view() as view:
         block = make_block(call, make_moment(call, view))
     signers = [] if pending is None else [pending.request.maker, *pending.request.approvals]

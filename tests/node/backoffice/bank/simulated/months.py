@@ -24,7 +24,6 @@ from tests.node.backoffice.bank.simulated.model import (
     SimulatedBank,
     name_of,
 )
-from tests.node.backoffice.bank.simulated.mpesa_months import open_player
 from tests.node.backoffice.bank.simulated.office import Office
 from tests.protocol.contracts.bank.banked import link
 from tests.protocol.contracts.bank.paying_out import add_destination, money, paying, request, send_batch
@@ -141,6 +140,9 @@ def main(count=1_000, first=0, *, play=play_month):
 
 
 if __name__ == "__main__":
+    # It needs the tests' clusters, which the copy in which mutants are planted lacks.
+    from tests.node.backoffice.bank.simulated.mpesa_months import open_player
+
     numbers = [int(word) for word in sys.argv[1:] if word != "--mpesa"]
     with open_player() if "--mpesa" in sys.argv else nullcontext(play_month) as player:
         sys.exit(main(*numbers, play=player))

@@ -388,6 +388,7 @@ class Daemon:
             self.snapshots.holds_blocks,
             self.restart.note,
             self._penalise,
+            self._version_of,
         )
 
     def _permission(self) -> SigningPermission:

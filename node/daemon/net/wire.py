@@ -37,6 +37,8 @@ STARVE_BYTES_MAX: Final = OPEN_MAX * (DIGEST_BYTES + 2) + 128
 FAULTED_VERSION: Final = 3
 FAULTED_IDS_MAX: Final = 64
 FAULTED_BYTES_MAX: Final = FAULTED_IDS_MAX * (DIGEST_BYTES + 2) + 16
+QUIET_VERSION: Final = 5
+"""From this version of the messages on, a node announces its height and knows resting heartbeats."""
 CLOCK_VERSION: Final = 5
 CLOCK_BYTES_MAX: Final = 64
 CLOCK_MS_MAX: Final = 1 << 47

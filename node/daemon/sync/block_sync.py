@@ -18,7 +18,7 @@ from node.common.errors import OperationError
 from node.common.log import get_logger
 from node.daemon.consensus.driver import Driver
 from node.daemon.net.transport import Channel, PeerId, Transport
-from node.daemon.net.wire import FrameKind, frame
+from node.daemon.net.wire import QUIET_VERSION, FrameKind, frame
 from node.store.executor import Executor
 from node.store.store import Store
 from protocol.chain.block import Block
@@ -52,12 +52,12 @@ from protocol.sync.planner import (
     SyncInput,
     SyncPlanner,
 )
-from protocol.types import Hash32, Height, PublicKey
+from protocol.types import BlockId, Hash32, Height, PublicKey
 
 TICK_SECONDS: Final = 0.5
 
 STATUS_SECONDS: Final = 2.0
-"""How often peers are asked how far they are."""
+"""How often a changed height is announced, and a peer of an older release is asked for its height."""
 
 SLOW_SECONDS: Final = 1.0
 """A range that has not come by then is asked of another peer too."""
@@ -119,6 +119,7 @@ class BlockSync:
         is_held: Callable[[Height], bool] = lambda target: False,
         on_claim: Callable[[PeerId, Height, Hash32], None] = lambda peer, height, epoch_hash: None,
         on_liar: Callable[[PeerId], None] = lambda peer: None,
+        version_of: Callable[[PeerId], int] = lambda peer: QUIET_VERSION,
     ) -> None:
         """Join the parts.
 
@@ -126,7 +127,9 @@ class BlockSync:
             is_held: tells that blocks up to a height are not to be fetched for now.
             on_claim: is told that a peer shows a restart of the chain.
             on_liar: is told that a peer sent what is wrong; who is only slow is no liar.
+            version_of: returns the newest version of the messages that a connected peer speaks.
         """
+        self._version_of = version_of
         self._is_held = is_held
         self._on_claim = on_claim
         self._on_liar = on_liar
@@ -145,6 +148,7 @@ class BlockSync:
         self._lowest: dict[PeerId, Height] = {}
         self.heights: dict[PeerId, Height] = {}
         """How far each peer says that it is."""
+        self._announced: dict[PeerId, Height] = {}
         self._ahead_by_one: dict[PeerId, float] = {}
         self._left_out: dict[PeerId, tuple[float, float]] = {}
         self._to_serve: dict[PeerId, deque[GetBlocks]] = {}
@@ -189,6 +193,7 @@ class BlockSync:
             self._asked,
             self._lowest,
             self.heights,
+            self._announced,
             self._ahead_by_one,
             self._served_bytes,
             self._to_serve,
@@ -215,8 +220,7 @@ class BlockSync:
         message = decode_sync(payload)
         match message:
             case GetStatus():
-                head = self._executor.head
-                self._send(peer, ChainStatus(head.height, head.block_id, self._own_lowest))
+                self._announce(peer, self._executor.head.height, self._executor.head.block_id)
             case ChainStatus(height, _, lowest):
                 self._lowest[peer], self.heights[peer] = lowest, height
                 self._record_height(peer, height)
@@ -318,7 +322,7 @@ class BlockSync:
         self._left_out[peer] = now + seconds, seconds
 
     async def _watch(self) -> None:
-        """Ask for heights, and notice what was not answered."""
+        """Exchange heights, and notice what was not answered."""
         asked_at = -STATUS_SECONDS
         while True:
             now = trio.current_time()
@@ -327,13 +331,28 @@ class BlockSync:
             if now - asked_at >= STATUS_SECONDS:
                 asked_at = now
                 for peer in self._network.peers():
-                    self._send(peer, GetStatus())
+                    self._exchange_heights(peer)
             for peer, (until, seconds) in list(self._left_out.items()):
                 if now > until + max(seconds, LYING_SECONDS):
                     del self._left_out[peer]
             self._look_at_clock(now)
             self._request_repairs()
             await trio.sleep(TICK_SECONDS)
+
+    def _exchange_heights(self, peer: PeerId) -> None:
+        """Tell a peer our height if it has changed. Its last claim stands until it announces another, and is
+        considered again, because it may have been put off or dropped."""
+        head = self._executor.head
+        if self._version_of(peer) < QUIET_VERSION or peer not in self.heights:
+            self._send(peer, GetStatus())
+            return
+        if self._announced.get(peer) != head.height:
+            self._announce(peer, head.height, head.block_id)
+        self._record_height(peer, self.heights[peer])
+
+    def _announce(self, peer: PeerId, height: Height, block_id: BlockId) -> None:
+        self._announced[peer] = height
+        self._send(peer, ChainStatus(height, block_id, self._own_lowest))
 
     def _look_at_clock(self, now: float) -> None:
         unread = {peer for peer, _ in self._answers}
@@ -370,10 +389,10 @@ class BlockSync:
             return
         for peer in self._network.peers():
             if peer not in validators:
-                self._send(peer, ChainStatus(block.height, block.id, self._own_lowest))
+                self._announce(peer, block.height, block.id)
 
     def _feed(self, event: SyncInput) -> None:
-        """Queue an input; what a peer says of itself may be dropped, as it will say it again."""
+        """Queue an input; what a peer says of itself may be dropped, as it is considered again."""
         if isinstance(event, PeerStatus) and len(self._inputs) >= INPUTS_WAITING_MAX:
             return
         self._inputs.append(event)

@@ -10,7 +10,7 @@ from protocol.contracts.ledger.accounts import open_account
 from protocol.contracts.ledger.liens import get_lien
 from protocol.contracts.lending.autopay import has_autopay
 from protocol.contracts.lending.book import Book
-from protocol.contracts.lending.debts import find_current_account, is_lien_granted, release_proceeds
+from protocol.contracts.lending.debts import find_current_account, is_account_held, release_proceeds
 from protocol.contracts.lending.events import SetOff
 from protocol.contracts.lending.history import pay_as_of
 from protocol.contracts.lending.overpayments import OVERPAYMENTS
@@ -59,7 +59,7 @@ def collect_due(ctx: Context, number: int, since: int) -> None:
         return
     check_arrived(view, loan.member)
     is_enforced = 0 < book.product.enforce_days <= late and not book.is_collection_waiting()
-    is_whole = is_ordered or is_enforced or is_lien_granted(view, number)
+    is_whole = is_ordered or is_enforced or is_account_held(view, loan.product, number, today)
     left = AMOUNT_MAX if is_whole else get_lien(view, find_current_account(view, loan.member, asset)).proceeds
     due_days = [book.row(n).due_day for n in book.state.unpaid_rows] or [today]
     days = due_days if is_ordered else [book.find_deadline(day).last_day for day in due_days]

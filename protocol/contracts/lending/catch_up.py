@@ -12,7 +12,7 @@ from protocol.contracts.lending import collection, recoveries
 from protocol.contracts.lending.autopay import has_autopay
 from protocol.contracts.lending.book import Book
 from protocol.contracts.lending.clearing import CLEARING_DAYS
-from protocol.contracts.lending.debts import count_recourse, find_current_account, is_lien_granted
+from protocol.contracts.lending.debts import count_recourse, find_current_account, is_account_held
 from protocol.contracts.lending.events import SetOff
 from protocol.contracts.lending.history import act_for, pay_as_of
 from protocol.contracts.lending.outside_payments import (
@@ -65,7 +65,8 @@ def catch_up(ctx: Context, member: int, asset: int, kept: int, value_day: int, l
         return
     missed = _list_missed_claims(ctx, member, asset, value_day, last_night)
     for number in list_payable(ctx, member, asset, value_day):
-        if is_lien_granted(view, number) or has_autopay(view, number):
+        is_held = is_account_held(view, get_loan(view, number).product, number, value_day)
+        if is_held or has_autopay(view, number):
             missed += _list_missed_arrears(ctx, number, value_day, last_night)
     while missed and (left := count_collectable(view, account, asset) - kept) > 0:
         step = min(missed)

@@ -12,12 +12,13 @@ from typing import Final, NamedTuple, TypeVar
 
 from protocol.contracts.ledger.accounts import account_key, get_account
 from protocol.contracts.ledger.chart import Chart, PostingCode
+from protocol.contracts.ledger.liens import count_owed
 from protocol.contracts.lending import collection, recoveries, repayments
 from protocol.contracts.lending import records as loans
 from protocol.contracts.lending.arrears import refund_advance
 from protocol.contracts.lending.book import Book
 from protocol.contracts.lending.cover import ENDED_LOANS
-from protocol.contracts.lending.debts import list_recourse
+from protocol.contracts.lending.debts import is_account_held, list_recourse
 from protocol.contracts.lending.history import act_for, pay_as_of
 from protocol.contracts.lending.payments import (
     Source,
@@ -30,6 +31,7 @@ from protocol.contracts.lending.recoveries import OWN_RECOVERIES, THE_COOP
 from protocol.contracts.lending.replay import find_first_day, recall
 from protocol.contracts.lending.reversals import take_out
 from protocol.contracts.lending.rules import LendingRules
+from protocol.contracts.loan_debts import DEBTS
 from protocol.contracts.member_claims import count_collectable
 from protocol.contracts.members.records import find_by_account, get_member
 from protocol.contracts.shares.queue import STAYING
@@ -237,10 +239,13 @@ class CreditDays(NamedTuple):
 def follow_money(ctx: Context, account: Address, asset: int, amount: int, since: CreditDays) -> None:
     """Undo what a current account has paid for its member's loans since a credit, until it holds an amount.
 
+    A guarantor also gives back what would have paid the co-op first, had the credit not hidden its debts.
     If there are more payments than `FOLLOW_GAS` allows, the rest of the amount enters the exceptions report.
     """
     view = ctx.view
-    if not LendingRules.of(ctx).value_dates or count_collectable(view, account, asset) >= amount:
+    if not LendingRules.of(ctx).value_dates:
+        return
+    if count_collectable(view, account, asset) >= amount + count_owed(view, account, asset):
         return
     member, row = (
         find_by_account(view, account),
@@ -250,13 +255,15 @@ def follow_money(ctx: Context, account: Address, asset: int, amount: int, since:
         return
     begun = view.gas_used
     for paid in attempt(ctx, partial(_list_paid_since, view, member, asset, since)) or ():
-        part = min(paid.amount, amount - count_collectable(view, account, asset))
-        if part <= 0:
-            return
+        rest = amount - count_collectable(view, account, asset)
         if view.gas_used - begun > FOLLOW_GAS:
-            loan, rest = loans.get_loan(view, paid.loan), amount - count_collectable(view, account, asset)
-            note_later_day(ctx, paid.loan, loan, rest, since.value_day, ctx.environment.day)
+            loan = loans.get_loan(view, paid.loan)
+            note_later_day(ctx, paid.loan, loan, max(rest, 0), since.value_day, ctx.environment.day)
             return
+        if paid.creditor != THE_COOP:
+            rest += _count_prior_debts(ctx, member, asset, paid)
+        if (part := min(paid.amount, rest)) <= 0:
+            continue
         if paid.event:
             undo(ctx, paid.loan, paid.event, part, paid.day)
         else:
@@ -271,6 +278,22 @@ class _Paid(NamedTuple):
     creditor: int
     event: int
     amount: int
+
+
+def _count_prior_debts(ctx: Context, member: int, asset: int, paid: _Paid) -> int:
+    """Return the arrears and charged-off claims that would have ranked before a guarantor's repayment."""
+    view, day, owed = ctx.view, paid.day, 0
+    for key, debt in DEBTS.scan(view, member):
+        number = DEBTS.parts(key)[1]
+        loan = loans.get_loan(view, number)
+        if debt.asset == asset and loan.status == loans.LoanStatus.ACTIVE:
+            book, _ = load_book(ctx.enter(loans.ID), number, loan)
+            is_prior = book.days_in_default() - book.product.grace_days > ctx.environment.day - day
+            is_held = number == paid.loan or is_account_held(view, loan.product, number, day)
+            owed += book.count_collectable() if is_prior and is_held else 0
+        elif debt.asset == asset and debt.is_charged_off and loans.get_state(view, number).as_of <= day:
+            owed += recoveries.get_claim(view, number).left
+    return owed
 
 
 def _list_paid_since(view: View, member: int, asset: int, since: CreditDays) -> list[_Paid]:

@@ -49,6 +49,49 @@ def test_what_a_guarantor_has_paid_is_held_even_if_the_product_has_no_set_off():
     coop.do(ada, c("assets.transfer", ada, coop.shop, 1, 18_500_00, None))
 
 
+def test_money_that_is_held_for_a_guarantor_pays_arrears_first_even_if_the_product_has_no_set_off():
+    """Bo pays four instalments on 18 October, and the next one is 3 days overdue on 18 November."""
+    coop, ada, bo, _ = sacco()
+    loan, _ = guarantee(coop, 120_000_00, 12, 120_000_00, product=loan_product(coop, set_off=False))
+    go_to(coop, "2026-11-19")
+    give(coop, ada, 5_000_00)
+    due = state(coop, loan).due
+    go_to(coop, "2026-11-20")
+    # The rest of the instalment, 5,805.40, bears a day's penalty.
+    assert (balance(coop, bo), balance(coop, ada), due - state(coop, loan).due) == (0, 0, 5_000_00 - 2_90)
+
+
+@pytest.mark.parametrize("has_set_off", [True, False])
+def test_a_guarantor_gives_back_what_would_have_paid_arrears_but_for_a_payment_that_bounced(has_set_off):
+    """Bo's 10,000.00 leave arrears. A cheque seems to pay them, so that Ada's next 4,000.00 go to him."""
+    coop, ada, bo, _ = sacco()
+    loan, _ = guarantee(coop, pledge=10_000_00, product=loan_product(coop, set_off=has_set_off))
+    go_to(coop, "2026-10-19")
+    owed = state(coop, loan).payoff
+    row = post(coop, owed, "LOAN", loan)
+    give(coop, ada, 4_000_00)
+    go_to(coop, "2026-10-31")
+    assert (status(coop, loan), balance(coop, bo)) == ("closed", 4_000_00)
+    bounce(coop, row)
+    owed = state(coop, loan).payoff
+    go_to(coop, "2026-11-01")
+    assert (balance(coop, bo), balance(coop, ada), total(coop, 1630)) == (0, 0, 0)
+    assert 4_000_00 - 11_00 < owed - state(coop, loan).payoff <= 4_000_00  # less a day's penalty
+
+
+def test_a_guarantor_keeps_what_was_repaid_before_a_bounced_payment_left_arrears():
+    """Ada's cheque prepays the instalment of 15 November, and Bo is repaid 4,000.00 before that day."""
+    coop, ada, bo, _ = sacco()
+    loan, _ = guarantee(coop, 120_000_00, 12, 120_000_00)
+    go_to(coop, "2026-11-10")
+    give(coop, ada, 4_000_00)
+    row = post(coop, 10_800_00, "LOAN", loan)
+    go_to(coop, "2026-11-22")
+    bounce(coop, row)
+    assert state(coop, loan).due > 10_800_00
+    assert (balance(coop, bo), balance(coop, ada), total(coop, 1630)) == (4_000_00, 0, 0)
+
+
 def test_a_guarantor_is_repaid_from_outside_money_only_once_it_has_cleared():
     coop, ada, bo = defaulted()
     give(coop, ada, 1_500_00)

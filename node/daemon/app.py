@@ -395,7 +395,7 @@ class Daemon:
         return SigningPermission(
             self.signer,
             self.executor.head.height,
-            lambda: self.sync.is_behind or self.snapshots.is_fetching,
+            lambda: self.sync.claimed_height > self.executor.head.height + 1 or self.snapshots.is_fetching,
             lambda: self.driver.feed(Released()),
         )
 

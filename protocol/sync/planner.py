@@ -76,10 +76,15 @@ class PeerGone:
 
 @dataclass(frozen=True, slots=True)
 class BlocksArrived:
-    """The answer to a request."""
+    """The answer to a request.
+
+    Args:
+        peer: who sent it, so that the blocks can be used even if the request has been given up.
+    """
 
     request: int
     blocks: tuple[tuple[Block, Certificate], ...]
+    peer: PublicKey | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -99,7 +104,7 @@ class RequestSlow:
 
 @dataclass(frozen=True, slots=True)
 class RequestFailed:
-    """A request was not answered in time."""
+    """A request has stalled. Its answer may still come."""
 
     request: int
 
@@ -307,6 +312,8 @@ class SyncPlanner:
     def _on_blocks(self, event: BlocksArrived) -> None:
         request = self._close(event.request)
         if request is None:
+            if event.peer is not None:
+                self._hold(event.peer, event.blocks)
             return
         name, peer = request.peer, self._peers[request.peer]
         heights = [block.height for block, _ in event.blocks]
@@ -315,10 +322,7 @@ class SyncPlanner:
         ):
             self._condemn(name, "sent other blocks than it was asked for")
             return
-        for block, certificate in event.blocks:
-            if block.height > self._checked and block.height not in self._blocks:
-                self._blocks[block.height] = (name, block, certificate)
-                self._held_bytes += _size_of(block)
+        self._hold(name, event.blocks)
         size = sum([_size_of(block) for block, _ in event.blocks])
         if len(heights) < request.count and size < RANGE_BYTES_MAX // 2:
             # It does not have what it claimed, or no longer.
@@ -326,6 +330,12 @@ class SyncPlanner:
         elif request.count == RANGE_BLOCKS_MAX or heights[-1] == peer.height or size >= RANGE_BYTES_MAX // 2:
             # A whole range, or all that it has: a liar cannot bring that for a height that does not exist.
             peer.failures = 0
+
+    def _hold(self, name: PublicKey, blocks: tuple[tuple[Block, Certificate], ...]) -> None:
+        for block, certificate in blocks:
+            if 0 < block.height - self._checked <= BLOCKS_AHEAD_MAX and block.height not in self._blocks:
+                self._blocks[block.height] = (name, block, certificate)
+                self._held_bytes += _size_of(block)
 
     def _on_applied(self, event: Applied) -> None:
         if event.height <= self._applied:

@@ -8,7 +8,11 @@ fetched, the highest of equals. Chunks are asked of all peers that have it, seve
 they come: a peer that sends a false one is asked nothing more, and another peer is asked for that chunk.
 Chunks that were fetched before, for this snapshot or for another, are not asked for again.
 
-It has no clock (the shell says when a request failed) and no disk (`KeepChunk` asks the shell to write).
+A peer with a slow request is passed over while there is another peer, even one without a snapshot, because
+that one has blocks. A chunk is kept whenever it comes.
+
+It has no clock (the shell says when a request is slow or failed) and no disk (`KeepChunk` asks the shell to
+write).
 
 *Source*: docs/internals/consensus.md#sync.
 """
@@ -35,7 +39,6 @@ from protocol.sync.snapshot_messages import (
     GetChunk,
     GetEpochs,
     GetOffer,
-    NoOffer,
     Offer,
     SnapshotMessage,
 )
@@ -46,7 +49,7 @@ CHUNKS_OPEN_MAX: Final = 8
 
 CHUNKS_A_PEER_MAX: Final = 2
 FAILURES_MAX: Final = 3
-"""Requests in a row without a usable answer after which a peer is left out."""
+"""Requests without a usable answer, since its last good chunk, after which a peer is left out."""
 
 PEERS_MAX: Final = 64
 
@@ -70,20 +73,32 @@ class PeerLost:
 
 @dataclass(frozen=True, slots=True)
 class Answered:
-    """The answer to a request: of its kind, and repeating what it answers."""
+    """The answer to a request: of its kind, and repeating what it answers.
+
+    Args:
+        peer: who sent it, so that it can be used even if the request has been given up.
+    """
 
     request: int
     message: SnapshotMessage
+    peer: PublicKey | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class AskSlow:
+    """A request takes so long that another peer may be asked too."""
+
+    request: int
 
 
 @dataclass(frozen=True, slots=True)
 class AskFailed:
-    """A request was not answered in time, or by what cannot be decoded."""
+    """A request has stalled. Its answer may still come."""
 
     request: int
 
 
-SnapshotInput: TypeAlias = PeerFound | PeerLost | Answered | AskFailed
+SnapshotInput: TypeAlias = PeerFound | PeerLost | Answered | AskSlow | AskFailed
 
 
 # --- effects
@@ -171,6 +186,7 @@ class SnapshotPlanner:
         "_peers",
         "_requests",
         "_seals",
+        "_slow",
         "_trusts",
     )
 
@@ -189,6 +205,7 @@ class SnapshotPlanner:
         self._peers: dict[PublicKey, _Peer] = {}
         self._liars: set[PublicKey] = set()
         self._open: dict[int, Ask] = {}
+        self._slow: set[int] = set()
         self._requests = 0
         self._chosen: Manifest | None = None
         self._anchor: Anchor | None = None
@@ -224,35 +241,33 @@ class SnapshotPlanner:
                 ask = self._close(request)
                 if ask is not None:
                     self._peers[ask.peer].failures += 1
-            case Answered(request, message):
-                self._on_answer(request, message)
+            case AskSlow(request):
+                self._slow |= {request} & self._open.keys()
+            case Answered():
+                self._on_answer(event)
             case _:
                 assert_never(event)
         self._advance()
         effects, self._out = self._out, []
         return effects
 
-    def _on_answer(self, request: int, message: SnapshotMessage) -> None:
-        ask = self._close(request)
-        if ask is None:
+    def _on_answer(self, event: Answered) -> None:
+        ask = self._close(event.request)
+        name = event.peer if ask is None else ask.peer
+        if name is None or name not in self._peers:
             return
-        peer = self._peers[ask.peer]
-        peer.failures = 0
+        peer, message = self._peers[name], event.message
         try:
-            match ask.message, message:
-                case GetOffer(), Offer():
+            match message:
+                case Offer() if peer.has is None:
                     # One that is too low to help is as good as none.
                     peer.offer = message if message.header.height > self._above else None
-                case GetOffer(), NoOffer():
-                    peer.offer = None
-                case GetEpochs(first), Epochs(_, seals):
+                case Epochs(first, seals):
                     self._on_seals(peer, first, seals)
-                case GetChunk(_, digest), Chunk(_, data):
+                case Chunk(digest, data):
                     self._on_chunk(peer, digest, data)
-                case _:
-                    raise AssertionError("an answer of another kind than its question")
         except Rejected as refusal:
-            self._condemn(ask.peer, str(refusal))
+            self._condemn(name, str(refusal))
 
     def _on_seals(self, peer: _Peer, first: EpochNumber, seals: tuple[Seal, ...]) -> None:
         if not seals:
@@ -275,6 +290,7 @@ class SnapshotPlanner:
         elif path is not None:
             assert self._chosen is not None, "only a chosen snapshot has missing chunks"
             check_chunk(data, path, digest, self._genesis.tree_bits, self._chosen.salting)
+            peer.failures = 0
             self._kept.add(digest)
             del self._missing[digest]
             self._out.append(KeepChunk(digest, data))
@@ -287,13 +303,23 @@ class SnapshotPlanner:
                 peer.is_asked = True
                 self._ask(name, GetOffer())
         chosen = self._chosen
-        if chosen is None or not any(p.has is chosen for p in self._peers.values() if p.is_usable):
-            self._choose()
+        peers = self._select_peers()
+        awaited = [ask for ask in self._open.values() if ask.peer in peers]
+        if chosen is None or (self._missing and not any(peer.has is chosen for peer in peers.values())):
+            self._chosen, self._missing = None, {}
+            if not awaited:
+                self._choose(peers)
         if self._chosen is not None:
-            self._fetch(self._chosen)
-        elif not self._open and self._peers:
+            self._fetch(self._chosen, peers, awaited)
+        elif not awaited and self._peers:
             self._is_done = True
             self._out.append(NothingOffered())
+
+    def _select_peers(self) -> dict[PublicKey, _Peer]:
+        """Return the usable peers, without the slow ones unless all are slow."""
+        slow = {self._open[number].peer for number in self._slow}
+        usable = {name: peer for name, peer in self._peers.items() if peer.is_usable}
+        return {name: peer for name, peer in usable.items() if name not in slow} or usable
 
     def _judge_offer(self, name: PublicKey) -> None:
         """Count an offer when the epochs lead to it; ask for them, or drop the peer that forged it."""
@@ -315,16 +341,10 @@ class SnapshotPlanner:
         known = [other.has for other in self._peers.values() if other.has == offer.manifest]
         peer.has = known[0] if known else offer.manifest
 
-    def _choose(self) -> None:
-        """Take the snapshot that most peers have, once all have answered."""
-        self._chosen = None
-        self._missing = {}
-        shown = [
-            (peer.has, peer.offer)
-            for peer in self._peers.values()
-            if peer.is_usable and peer.has and peer.offer
-        ]
-        if self._open or not shown:
+    def _choose(self, peers: dict[PublicKey, _Peer]) -> None:
+        """Take the snapshot that most of these peers have."""
+        shown = [(peer.has, peer.offer) for peer in peers.values() if peer.has and peer.offer]
+        if not shown:
             return
         chosen, offer = max(shown, key=lambda one: (sum(h is one[0] for h, _ in shown), one[0].height))
         self._chosen = chosen
@@ -333,13 +353,13 @@ class SnapshotPlanner:
         chunks = zip(chosen.chunks, check_manifest(chosen, offer.header), strict=True)
         self._missing = {c.digest: path for c, path in chunks if c.digest not in self._kept}
 
-    def _fetch(self, chosen: Manifest) -> None:
+    def _fetch(self, chosen: Manifest, peers: dict[PublicKey, _Peer], awaited: list[Ask]) -> None:
         if not self._missing:
             assert self._anchor is not None
             self._is_done = True
             self._out.append(SnapshotReady(chosen, self._anchor))
             return
-        under_way = {ask.message.digest for ask in self._open.values() if isinstance(ask.message, GetChunk)}
+        under_way = {ask.message.digest for ask in awaited if isinstance(ask.message, GetChunk)}
         for digest in self._missing:
             if len(under_way) >= CHUNKS_OPEN_MAX:
                 return
@@ -347,8 +367,8 @@ class SnapshotPlanner:
                 continue
             able = [
                 (peer.failures, peer.open_requests, name)
-                for name, peer in self._peers.items()
-                if peer.has is chosen and peer.is_usable and peer.open_requests < CHUNKS_A_PEER_MAX
+                for name, peer in peers.items()
+                if peer.has is chosen and peer.open_requests < CHUNKS_A_PEER_MAX
             ]
             if not able:
                 return
@@ -362,6 +382,7 @@ class SnapshotPlanner:
         self._out.append(ask)
 
     def _close(self, request: int) -> Ask | None:
+        self._slow.discard(request)
         ask = self._open.pop(request, None)
         if ask is not None:
             self._peers[ask.peer].open_requests -= 1
@@ -370,6 +391,7 @@ class SnapshotPlanner:
     def _forget(self, name: PublicKey) -> None:
         self._peers.pop(name, None)
         self._open = {n: ask for n, ask in self._open.items() if ask.peer != name}
+        self._slow &= self._open.keys()
 
     def _condemn(self, name: PublicKey, reason: str) -> None:
         """Ask a peer nothing more, also when it comes again."""

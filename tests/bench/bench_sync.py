@@ -57,6 +57,9 @@ class Wire:
     def peers(self) -> tuple[PeerId, ...]:
         return (self._other,)
 
+    def count_streamed_bytes(self, peer: PeerId) -> int:
+        return 0
+
     def send(self, peer: PeerId, channel: Channel, data: bytes) -> bool:
         assert self.far is not None
         self.sent_bytes += len(data)

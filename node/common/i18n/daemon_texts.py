@@ -41,6 +41,9 @@ DISK_FILLING: Final = _(
 )
 DISK_FULL: Final = _("the disk is almost full: this node has stopped writing and voting")
 FETCHING_SNAPSHOT: Final = _("fetching a snapshot: {done:,} of {total:,} chunks")
+HEAD_OLD: Final = _(
+    "this node has had no block for {minutes:,} minutes: check its links, its clock and the validators"
+)
 HEIGHT_UNKNOWN: Final = _("no peer has reported the height of the chain yet")
 HISTORY_DAMAGED: Final = _(
     "{faults} records of stored history are damaged: check the disk, then run `coopd rejoin`"

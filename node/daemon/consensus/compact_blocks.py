@@ -41,7 +41,7 @@ ASK_SECONDS: Final = 0.4
 """How long an answer may take before somebody else is asked; above a round trip round the world."""
 
 ASKS_MAX: Final = 8
-"""Questions for one proposal; then it is given up, and comes again whole or not at all."""
+"""Questions for one proposal. After them it only waits, since an answer may be crossing a narrow link."""
 
 BODIES_MAX: Final = 8
 """Proposed blocks whose transactions are kept to be served: a few rounds of two heights."""
@@ -71,6 +71,7 @@ class _Waiting:
         "asks",
         "deadline",
         "found",
+        "is_asking",
         "leaves",
         "missing",
         "outline",
@@ -88,6 +89,7 @@ class _Waiting:
         self.voters: dict[PeerId, None] = {}
         self.leaves = frozenset(outline.leaves)
         self.asks = 0
+        self.is_asking = True
         self.deadline = 0.0
 
     @property
@@ -117,7 +119,8 @@ class BlockAssembler:
         self.fetched_txs = 0
 
     def __len__(self) -> int:
-        return len(self._waiting)
+        """Count the proposals that need `tick`."""
+        return sum(waiting.is_asking for waiting in self._waiting)
 
     def take(self, sender: PeerId, outline: CompactBlock, now: float) -> tuple[list[Deliver], list[Ask]]:
         """Take an outline whose proposal is signed: complete it, or ask its sender for what is missing."""
@@ -131,6 +134,7 @@ class BlockAssembler:
                 waiting.missing[leaf] = place
         if not waiting.missing:
             return [_complete(waiting)], []
+        self._waiting = [w for w in self._waiting if w.is_asking or w.outline != outline]
         same = [w for w in self._waiting if w.sender == sender]
         if any(w.outline == outline for w in same):
             return [], []
@@ -194,7 +198,7 @@ class BlockAssembler:
             if finished or now < waiting.deadline:
                 continue
             if waiting.asks >= ASKS_MAX:
-                self._waiting.remove(waiting)
+                waiting.is_asking = False
                 continue
             fresh = [v for v in waiting.voters if v not in waiting.asked and v not in waiting.answered]
             asks.append(_request(waiting, fresh[0] if fresh else waiting.sender, now))

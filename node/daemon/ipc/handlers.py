@@ -144,7 +144,7 @@ class NodeHandlers:
             VERSION,
             head.height,
             head.time_ms,
-            Height(max(head.height, parts.sync.target)),
+            parts.sync.target,
             self._role(),
             "" if leader is None else record.validators[leader].operator,
             machine.term,

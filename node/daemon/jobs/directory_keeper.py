@@ -277,6 +277,8 @@ class DirectoryKeeper:
 
     async def _fetch(self) -> bool:
         """Look for the next missing items among the uploads, and then ask each fellow for the rest."""
+        if late := self.peers.take_late_items():
+            await trio.to_thread.run_sync(self._replica.accept, late, self._now())
         if not self._round:
             if not self._replica.missing or trio.current_time() < self._retry_at:
                 return False

@@ -18,6 +18,7 @@ from node.backoffice.directory.vault import DirectoryVault
 from node.common.errors import OperationError
 from node.common.ipc.directory_messages import COPY_SECONDS_MAX, DIRECTORY_ITEMS_MAX
 from node.daemon.net.peer_scoring import LATE_BYTES_A_POINT
+from node.daemon.net.transfers import SLOW_BYTES_A_SECOND, STALL_SECONDS, wait_for_answer
 from node.daemon.net.transport import Channel, PeerId, Transport
 from node.daemon.net.wire import FrameKind, frame
 from protocol import codec
@@ -27,9 +28,7 @@ from protocol.params import INT64_MAX
 from protocol.types import Address, Hash32
 
 COPY_SECONDS: Final = 3.0
-"""An officer waits so long for the second copy of an upload, plus the time that a slow link takes for it."""
-SLOW_LINK_BYTES_A_SECOND: Final = 100_000
-FETCH_SECONDS: Final = 60.0
+"""So long may a fellow take to store an upload, beside the time for which it can sit in the socket unseen."""
 ANSWER_BYTES: Final = 1024 * 1024
 """An answer ends with the item that passes this size."""
 QUESTIONS_WAITING_MAX: Final = 16
@@ -109,6 +108,8 @@ class DirectoryPeers:
         )
         self._waiting: dict[tuple[PeerId, Kind, int], trio.MemorySendChannel[tuple[int, list[Item]]]] = {}
         self._number = 0
+        self._overdue: set[PeerId] = set()
+        self._late: dict[PeerId, Sequence[Item]] = {}
 
     def list_fellows(self) -> list[PeerId]:
         """List the other directory nodes that are connected."""
@@ -143,33 +144,50 @@ class DirectoryPeers:
 
     async def fetch(self, peer: PeerId, wanted: Sequence[tuple[Address, Hash32]]) -> tuple[int, list[Item]]:
         """Return for how many of some items a peer has looked, and those that it has. Nothing is checked."""
-        return await self._ask(peer, Kind.GET, tuple(wanted), FETCH_SECONDS) or (0, [])
+        found = await self._ask(peer, Kind.GET, tuple(wanted), lambda: self.list_fellows() != [peer])
+        if found is None:
+            self._overdue.add(peer)
+        return found or (0, [])
+
+    def take_late_items(self) -> list[Item]:
+        """Return the items that came after their requests had been given up. Nothing is checked."""
+        late, self._late = self._late, {}
+        return [item for items in late.values() for item in items]
 
     async def copy(self, items: Sequence[Item]) -> int:
-        """Send uploads to all fellows; returns how many have them on disk."""
+        """Send uploads to all fellows; returns how many have them on disk.
+
+        An officer waits for this, so it ends after `COPY_SECONDS_MAX`. What is still under way arrives later.
+        """
         kept: list[PeerId] = []
-        size = sum(len(item.raw) for item in items)
-        seconds = min(COPY_SECONDS + size / SLOW_LINK_BYTES_A_SECOND, COPY_SECONDS_MAX)
+        raws = tuple([item.raw for item in items])
+        seconds = min(COPY_SECONDS + sum(map(len, raws)) / SLOW_BYTES_A_SECOND, STALL_SECONDS)
 
         async def send(peer: PeerId) -> None:
-            if await self._ask(peer, Kind.PUT, tuple([item.raw for item in items]), seconds):
+            if await self._ask(peer, Kind.PUT, raws, lambda: False, seconds):
                 kept.append(peer)
 
-        async with trio.open_nursery() as nursery:
-            for peer in self.list_fellows():
-                nursery.start_soon(send, peer)
+        with trio.move_on_after(COPY_SECONDS_MAX):
+            async with trio.open_nursery() as nursery:
+                for peer in self.list_fellows():
+                    nursery.start_soon(send, peer)
         return len(kept)
 
     async def _ask(
-        self, peer: PeerId, kind: Kind, listed: Value, seconds: float
+        self,
+        peer: PeerId,
+        kind: Kind,
+        listed: Value,
+        has_other_peer: Callable[[], bool],
+        stall_seconds: float = STALL_SECONDS,
     ) -> tuple[int, list[Item]] | None:
         self._number += 1
         place = (peer, kind, self._number)
         self._waiting[place], answers = trio.open_memory_channel[tuple[int, list[Item]]](1)
         try:
             if self._send(peer, (int(kind), self._number, 0, listed)):
-                with trio.move_on_after(seconds), suppress(trio.EndOfChannel):
-                    return await answers.receive()
+                with suppress(trio.EndOfChannel):
+                    return await wait_for_answer(self._network, peer, answers, has_other_peer, stall_seconds)
         finally:
             del self._waiting[place]
         return None
@@ -188,7 +206,7 @@ class DirectoryPeers:
             Rejected: it does not decode, or is large, unasked and from no fellow; the peer is at fault.
         """
         relation = self._relate(peer)
-        is_asked = any(asked == peer for asked, *_ in self._waiting)
+        is_asked = peer in self._overdue or any(asked == peer for asked, *_ in self._waiting)
         if relation is not Relation.FELLOW and not is_asked and len(payload) > LATE_BYTES_A_POINT:
             raise Rejected(Code.TOO_LARGE, "directory items from a node without the role", retry=True)
         if relation is None:
@@ -212,6 +230,10 @@ class DirectoryPeers:
                 if (channel := self._waiting.get((peer, question, number))) is not None:
                     with suppress(trio.WouldBlock, trio.ClosedResourceError):
                         channel.send_nowait((looked, list(items)))
+                elif items and peer in self._overdue:
+                    self._overdue.remove(peer)
+                    self._late[peer] = items
+                    self._on_news()
             case Kind.MISSING:
                 if peer not in self.missing:
                     # It may have begun to serve only now, and have dropped what it was asked before.

@@ -21,6 +21,7 @@ from node.backoffice.surplus.fetched_rows import (
     frame_page,
 )
 from node.backoffice.surplus.stored_journal import find_height_before
+from node.daemon.net.transfers import wait_for_answer
 from node.daemon.net.transport import Channel, PeerId, Transport
 from node.daemon.net.wire import FrameKind, frame
 from node.store.account_rows import height_of, load_row, walk_entries
@@ -38,7 +39,6 @@ from protocol.vm.view import View
 
 JOURNAL_VERSION: Final = 2
 """Of the messages between nodes, from which on they know these frames."""
-ANSWER_SECONDS_MAX: Final = 60.0
 QUESTIONS_WAITING_MAX: Final = 16
 QUESTION_BYTES_MAX: Final = 128
 FRAME_BYTES_MAX: Final = PAGE_BYTES_MAX + 2 * QUESTION_BYTES_MAX
@@ -113,13 +113,16 @@ class PeerJournal:
         self._waits_for = (peer, question)
         self._send(peer, question)
         try:
-            with trio.move_on_after(ANSWER_SECONDS_MAX):
-                if (answer := await self._answers.receive()) is None:
-                    raise NotFetched("it does not have them")
-                return Reader(answer, "journal answer")
+            answer = await wait_for_answer(
+                self._network, peer, self._answers, lambda: len(self.list_peers()) > 1
+            )
+        except trio.EndOfChannel:
+            raise NotFetched("it does not answer") from None
         finally:
             self._waits_for = None
-        raise NotFetched("it does not answer")
+        if answer is None:
+            raise NotFetched("it does not have them")
+        return Reader(answer, "journal answer")
 
     async def fetch_rows(self, peer: PeerId, prefix: bytes, height: int, path: Path) -> None:
         """Fetch the rows under a prefix up to a height into a file, which is there whole or not at all.

@@ -208,8 +208,9 @@ class BallotShares:
             for kept in events:
                 await kept.wait()
             self._shared.add(ballot)
-        for peer in (giver, joiner):
-            self._waiting.pop((peer, name), None)
+            # After a timeout the events stay, so that a late confirmation counts at the next try.
+            for peer in (giver, joiner):
+                self._waiting.pop((peer, name), None)
         return ballot in self._shared
 
     async def _share_the_rest(self) -> None:
@@ -218,6 +219,8 @@ class BallotShares:
             await trio.sleep(LOOK_SECONDS)
             held = self._box.list_held()
             self._shared.intersection_update((one.proposal, one.ballot.token) for one in held)
+            if not held:
+                self._waiting.clear()
             for handed in held:
                 if not await self.share(handed):
                     break

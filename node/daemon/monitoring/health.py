@@ -15,6 +15,7 @@ from node.common.i18n.daemon_texts import (
     DISK_FILLING,
     DISK_FULL,
     FETCHING_SNAPSHOT,
+    HEAD_OLD,
     HEIGHT_UNKNOWN,
     HISTORY_DAMAGED,
     KEY_ABSENT,
@@ -38,9 +39,13 @@ from node.daemon.net.transport import PeerId
 from node.store.backup.last_backup import load_last_backup
 from node.store.environment import DISK_FREE_BYTES_MIN, DISK_FREE_BYTES_WARNED, free_disk_bytes
 from protocol.chain.validators import EngineKind
+from protocol.params import HEARTBEAT_BLOCK_SECONDS
 
 BACKUP_AGE_SECONDS_MAX: Final = 2 * 86_400
 """A backup is made each day; an older one means that its timer stands still."""
+
+HEAD_AGE_SECONDS_MAX: Final = 3 * HEARTBEAT_BLOCK_SECONDS
+"""Even an idle chain makes blocks, so a node with an older head is cut off, whatever its peers say."""
 
 FILLED_PCT_WARNED: Final = 75
 """Of the database's limit and of the state tree's capacity. At a steady rate of growth, the rest lasts a
@@ -89,6 +94,7 @@ def find_warnings(parts: Parts) -> list[Warned]:
     """Return all that is wrong with a node now, the gravest first."""
     found = [*_find_quorum(parts), *_find_silence(parts), *_find_lag(parts), *_find_disk(parts)]
     found += [Warned(kind, text) for kind, text in find_clock_warnings(parts)]
+    found += _find_old_head(parts) if is_ready(found) else []
     found += _find_growth(parts)
     found += [Warned("peer_incompatible", text) for text in _find_incompatible(parts)]
     found += [Warned("restart_unknown", parts.restart.warning)] if parts.restart.warning else []
@@ -159,7 +165,8 @@ def is_caught_up(parts: Parts) -> bool:
     """Return whether this node knows that it has the newest block: a peer says so, or it alone makes them."""
     is_only = is_named_validator(parts) and len(parts.driver.machine.record.validators) == 1
     is_known = is_only or not parts.sync.is_unaware
-    return is_known and parts.sync.target <= parts.executor.head.height and not parts.snapshots.is_fetching
+    is_at_end = parts.sync.claimed_height <= parts.executor.head.height
+    return is_known and is_at_end and not parts.snapshots.is_fetching
 
 
 def _is_held_alone(parts: Parts) -> bool:
@@ -212,9 +219,16 @@ def _find_lag(parts: Parts) -> list[Warned]:
         found.append(FETCHING_SNAPSHOT(done=done, total=total))
     if sync.is_stranded:
         found.append(STRANDED(height=height + 1))
-    if sync.is_behind:
+    elif sync.is_behind:
         found.append(CATCHING_UP(height=height, target=sync.target))
     return [Warned("behind", text) for text in found]
+
+
+def _find_old_head(parts: Parts) -> list[Warned]:
+    age_seconds = (parts.agreed_clock.wall_ms() - parts.executor.head.time_ms) // 1_000
+    if age_seconds <= HEAD_AGE_SECONDS_MAX:
+        return []
+    return [Warned("behind", HEAD_OLD(minutes=age_seconds // 60))]
 
 
 def _find_incompatible(parts: Parts) -> list[str]:

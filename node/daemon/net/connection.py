@@ -87,6 +87,11 @@ class Pipe:
         return self._stream.id
 
     @property
+    def streamed_bytes(self) -> int:
+        """Count the bytes that have left while more were queued."""
+        return self._stream.streamed_bytes
+
+    @property
     def is_open(self) -> bool:
         """Return whether either side may still send."""
         stream = self._stream

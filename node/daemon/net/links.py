@@ -112,7 +112,7 @@ class Counters:
 class _Lane:
     """Hold one channel of a link: frames to send, and how much of the inbox is this lane's."""
 
-    __slots__ = ("drained", "filled", "inbox_bytes", "pipe", "queue", "queued_bytes")
+    __slots__ = ("drained", "filled", "inbox_bytes", "pipe", "queue", "queued_bytes", "streamed_bytes")
 
     def __init__(self) -> None:
         self.pipe: Pipe | None = None
@@ -120,6 +120,8 @@ class _Lane:
         self.queued_bytes = 0
         self.filled = ParkingLot()
         self.inbox_bytes = 0
+        self.streamed_bytes = 0
+        """Bytes of the reads that have left a frame unfinished."""
         self.drained = ParkingLot()
 
 
@@ -239,6 +241,14 @@ class Links:
         """Queue one frame for every validator that is up; return how many took it."""
         validators = [peer for peer in self.peers() if self._peer_set[peer].validator]
         return sum(self.send(peer, channel, data) for peer in validators)
+
+    def count_streamed_bytes(self, peer: PeerId) -> int:
+        """Count the bulk bytes that have moved to or from a peer while more of them were to follow."""
+        link = self._links.get(peer)
+        if link is None:
+            return 0
+        lane = link.lanes[Channel.BULK]
+        return lane.streamed_bytes + (0 if lane.pipe is None else lane.pipe.streamed_bytes)
 
     async def receive(self) -> Received:
         """Wait for the next frame or event; votes and events go before bulk."""
@@ -491,6 +501,8 @@ class Links:
         try:
             while data := await pipe.read(READ_BYTES):
                 frames = splitter.feed(data)
+                if splitter.held_bytes:
+                    lane.streamed_bytes += len(data)
                 for frame in frames:
                     if not link.is_up:
                         return

@@ -120,6 +120,7 @@ class Stream:
         "on_readable",
         "on_writable",
         "opened_here",
+        "streamed_bytes",
     )
 
     def __init__(self, mux: "Mux", stream_id: int, opened_here: bool, target_bytes: int) -> None:
@@ -134,6 +135,8 @@ class Stream:
         self._inbound_bytes = 0
         self._outbound: deque[bytes | memoryview] = deque()
         self._outbound_bytes = 0
+        self.streamed_bytes = 0
+        """Bytes that were handed to the session while more were queued."""
         self._scheduled = False
         self.fin_queued = self.fin_sent = self.fin_received = self.is_reset = False
         self.on_readable: Callable[[], object] = _nothing
@@ -230,6 +233,8 @@ class Stream:
                 left = 0
         self._send_window -= size
         self._outbound_bytes -= size
+        if self._outbound_bytes:
+            self.streamed_bytes += size
         return size
 
 

@@ -39,6 +39,10 @@ class PartitionableTransport:
             return self._inner.broadcast(channel, data)
         return sum(self._inner.send(peer, channel, data) for peer in self.peers())
 
+    def count_streamed_bytes(self, peer: PeerId) -> int:
+        """Count what has moved on the link below."""
+        return self._inner.count_streamed_bytes(peer)
+
     async def receive(self) -> Received:
         """Wait for the next frame or event that does not cross a cut."""
         while True:

@@ -107,6 +107,10 @@ class Transport(Protocol):
         """Queue one frame for every validator that is up; return how many took it."""
         ...
 
+    def count_streamed_bytes(self, peer: PeerId) -> int:
+        """Count the bulk bytes that have moved to or from a peer while more of them were to follow."""
+        ...
+
     async def receive(self) -> Received:
         """Wait for the next frame or event; votes and events go before bulk."""
         ...

@@ -1,15 +1,17 @@
 """Block sync: fetch and commit missing blocks, and serve blocks to peers that lag.
 
 `protocol/sync/planner.py` decides what to request and what to accept. This file sends the requests over the
-bulk lane, notices timeouts, avoids dropped peers for a while, and hands runs of verified blocks to the
+bulk lane, times them, avoids dropped peers for a while, and hands runs of verified blocks to the
 driver, which alone commits. A node takes no part in consensus at heights that it has not reached.
 
-It also fetches again what was found damaged on this node's own disk (`Store.damaged`).
+It also finds out how far the chain is, and fetches again what was found damaged on this node's own disk
+(`Store.damaged`).
 """
 
+import math
 from collections import deque
 from collections.abc import Callable
-from dataclasses import dataclass
+from itertools import pairwise
 from typing import Final, assert_never
 
 import trio
@@ -17,6 +19,7 @@ import trio
 from node.common.errors import OperationError
 from node.common.log import get_logger
 from node.daemon.consensus.driver import Driver
+from node.daemon.net.transfers import Pending, Requests
 from node.daemon.net.transport import Channel, PeerId, Transport
 from node.daemon.net.wire import QUIET_VERSION, FrameKind, frame
 from node.store.executor import Executor
@@ -24,6 +27,7 @@ from node.store.store import Store
 from protocol.chain.block import Block
 from protocol.chain.certificate import Certificate, decode_certificate
 from protocol.errors import Code, Rejected
+from protocol.light import Trust, verify_header
 from protocol.sync.messages import (
     RANGE_BYTES_MAX,
     Blocks,
@@ -59,11 +63,8 @@ TICK_SECONDS: Final = 0.5
 STATUS_SECONDS: Final = 2.0
 """How often a changed height is announced, and a peer of an older release is asked for its height."""
 
-SLOW_SECONDS: Final = 1.0
-"""A range that has not come by then is asked of another peer too."""
-
-REQUEST_SECONDS_MAX: Final = 5.0
-"""A range that has not come by then counts as refused."""
+PROOF_SECONDS: Final = 10.0
+"""How often a peer that claims to be ahead is asked for its newest block, whose certificate proves it."""
 
 LAG_SECONDS: Final = 1.0
 """A lag of one block is fetched only when it lasts this long: usually that block is on its way already."""
@@ -89,22 +90,8 @@ SERVED_WAITING_MAX: Final = 4
 UNASKED_BYTES_MAX: Final = 1_024
 """What a message may have of a peer that was asked for nothing: only blocks are larger."""
 
-ASKED_MAX: Final = 8
-"""Requests to one peer that are remembered; the oldest will not be answered any more."""
-
 _Raw = tuple[bytes, bytes]
 """Encoded block, encoded certificate."""
-
-
-@dataclass(slots=True)
-class _Asked:
-    """A request under way, or one that failed and may still be answered; of no number when it is a repair."""
-
-    request: int | None
-    first: Height
-    since: float
-    is_slow: bool = False
-    is_failed: bool = False
 
 
 class BlockSync:
@@ -144,7 +131,9 @@ class BlockSync:
         self._inputs: deque[SyncInput] = deque()
         self._answers: deque[tuple[PeerId, tuple[_Raw, ...]]] = deque()
         self._arrived = trio.Event()
-        self._asked: dict[PeerId, deque[_Asked]] = {}
+        self._requests = Requests[GetBlocks](network)
+        self._certified = Height(0)
+        self._proofs_asked: dict[PeerId, tuple[Height, float]] = {}
         self._lowest: dict[PeerId, Height] = {}
         self.heights: dict[PeerId, Height] = {}
         """How far each peer says that it is."""
@@ -160,13 +149,23 @@ class BlockSync:
 
     @property
     def target(self) -> Height:
-        """Return the highest height that a peer claims and has not failed to bring."""
-        return self._planner.target
+        """Return the height that the chain is known to have reached, whether or not a peer delivers it.
+
+        A node that takes no part in consensus also believes a claim that no other peer contradicts.
+        """
+        is_validating = self._driver.machine.is_validating
+        undisputed = Height(0) if is_validating else min(self.heights.values(), default=Height(0))
+        return max(self._find_proven_height(), undisputed)
+
+    @property
+    def claimed_height(self) -> Height:
+        """Return the greater of `target` and the height that is being fetched, which may be a lie."""
+        return max(self.target, self._planner.target)
 
     @property
     def is_stranded(self) -> bool:
-        """Return whether peers are ahead and none of them has the block that this node needs next."""
-        return self._planner.is_stranded
+        """Return whether the chain is ahead and no peer has the block that this node needs next."""
+        return self._planner.is_stranded and self.target > self._executor.head.height
 
     @property
     def is_unaware(self) -> bool:
@@ -176,11 +175,12 @@ class BlockSync:
     @property
     def is_behind(self) -> bool:
         """Return whether several blocks are missing."""
-        return self._planner.target > self._executor.head.height + 1
+        return self.target > self._executor.head.height + 1
 
     def on_height_seen(self, peer: PeerId, height: Height) -> None:
         """Take note that a validator shows a height by its messages, once it has said which blocks it has."""
         if peer in self._lowest:
+            self.heights[peer] = max(height, self.heights[peer])
             self._record_height(peer, height)
 
     def greet(self, peer: PeerId) -> None:
@@ -189,8 +189,9 @@ class BlockSync:
 
     def lose(self, peer: PeerId) -> None:
         """Take note of a peer that is gone. Why it was left out is remembered: it may come back at once."""
+        self._requests.lose(peer)
         for kept in (
-            self._asked,
+            self._proofs_asked,
             self._lowest,
             self.heights,
             self._announced,
@@ -273,13 +274,21 @@ class BlockSync:
                 assert_never(effect)
 
     def _request(self, peer: PeerId, request: int | None, first: Height, count: int) -> None:
-        asked = self._asked.setdefault(peer, deque(maxlen=ASKED_MAX))
-        asked.append(_Asked(request, first, trio.current_time()))
-        self._send(peer, GetBlocks(first, count))
+        """Ask for blocks. A request without a number is for a repair or a proof."""
+        ask = GetBlocks(first, count)
+        self._requests.add(peer, request, ask)
+        self._send(peer, ask)
+
+    def _is_asked_aside(self, peer: PeerId) -> bool:
+        """Return whether a peer is working on a request that is not the planner's."""
+        return any(one.number is None and not one.has_stalled for one in self._requests.list_pending(peer))
+
+    def _count_unread(self, peer: PeerId) -> int:
+        return sum(1 for name, _ in self._answers if name == peer)
 
     def _has_room(self, peer: PeerId) -> bool:
         """Return whether a peer owes us more answers than wait to be read."""
-        return sum(1 for name, _ in self._answers if name == peer) < len(self._asked.get(peer, ()))
+        return self._count_unread(peer) < len(self._requests.list_pending(peer))
 
     async def _read_answer(self, peer: PeerId, raws: tuple[_Raw, ...]) -> None:
         """Decode blocks, letting others run between them, and find what they answer."""
@@ -292,25 +301,32 @@ class BlockSync:
         except Rejected as refusal:
             fault = f"a block does not decode: {refusal}"
         # Any answer may be lost on the way, so the order does not tell what it belongs to.
-        asked = self._asked.get(peer, deque())
-        matching = [one for one in asked if fault or not blocks or one.first == blocks[0][0].height]
+        matching = self._requests.list_pending(peer)
+        if blocks and not fault:
+            matching = [one for one in matching if one.asked.first == blocks[0][0].height]
+            matching.sort(key=lambda one: _rank(one, len(blocks)))
         if not matching:
             return
-        one = min(matching, key=lambda one: one.is_failed)
-        asked.remove(one)
-        if one.request is None:
+        one = matching[0]
+        self._requests.close(peer, one)
+        if blocks and not fault and self._is_certified(blocks):
+            self._certified = max(self._certified, blocks[-1][0].height)
+            self._requests.reward(peer, sum(len(data) for data, _ in raws))
+        if one.number is None:
             if fault:
                 self._record_faulty_peer(peer, fault)
+                self._feed(PeerGone(PublicKey(peer)))
             elif blocks:
-                await self._repair(peer, one.first, raws[0])
+                await self._repair(peer, one.asked.first, raws[0])
         elif fault:
-            self._feed(NonsenseArrived(one.request, fault))
+            self._feed(NonsenseArrived(one.number, fault))
         else:
-            self._feed(BlocksArrived(one.request, tuple(blocks)))
+            self._feed(BlocksArrived(one.number, tuple(blocks), PublicKey(peer)))
 
     def _record_faulty_peer(self, peer: PeerId, why: str) -> None:
         self._log.warning("peer.bad", peer=peer.hex(), why=why)
         self._leave_out(peer, LYING_SECONDS)
+        self._requests.distrust(peer)
         self._on_liar(peer)
 
     def _leave_out(self, peer: PeerId, seconds: float) -> None:
@@ -335,7 +351,7 @@ class BlockSync:
             for peer, (until, seconds) in list(self._left_out.items()):
                 if now > until + max(seconds, LYING_SECONDS):
                     del self._left_out[peer]
-            self._look_at_clock(now)
+            self._look_at_requests()
             self._request_repairs()
             await trio.sleep(TICK_SECONDS)
 
@@ -354,20 +370,10 @@ class BlockSync:
         self._announced[peer] = height
         self._send(peer, ChainStatus(height, block_id, self._own_lowest))
 
-    def _look_at_clock(self, now: float) -> None:
-        unread = {peer for peer, _ in self._answers}
-        for peer, waiting in self._asked.items():
-            # While we have not read what came, its sender is not late.
-            for asked in () if peer in unread else waiting:
-                seconds = now - asked.since
-                if seconds > SLOW_SECONDS and not asked.is_slow:
-                    asked.is_slow = True
-                    if asked.request is not None:
-                        self._feed(RequestSlow(asked.request))
-                if seconds > REQUEST_SECONDS_MAX and not asked.is_failed:
-                    asked.is_failed = True
-                    if asked.request is not None:
-                        self._feed(RequestFailed(asked.request))
+    def _look_at_requests(self) -> None:
+        for one in self._requests.find_changes(lambda peer: self._count_unread(peer) > 0):
+            if one.number is not None:
+                self._feed(RequestFailed(one.number) if one.has_stalled else RequestSlow(one.number))
 
     def _record_height(self, peer: PeerId, height: Height) -> None:
         if self._is_held(height):
@@ -376,6 +382,7 @@ class BlockSync:
         now = trio.current_time()
         if now < self._left_out.get(peer, (0.0, 0.0))[0]:
             return
+        self._request_proof(peer, height)
         if height != own + 1 or not self._driver.machine.is_validating:
             self._ahead_by_one.pop(peer, None)
         elif now - self._ahead_by_one.setdefault(peer, now) < LAG_SECONDS:
@@ -401,6 +408,35 @@ class BlockSync:
     def _send(self, peer: PeerId, message: SyncMessage) -> None:
         self._network.send(peer, Channel.BULK, frame(FrameKind.SYNC, encode_sync(message)))
 
+    # --- finding out how far the chain is
+
+    def _find_proven_height(self) -> Height:
+        """Return the highest height that has a certificate, or that more validators claim than may lie."""
+        record = self._executor.record
+        claims = sorted(self.heights.get(PeerId(one.node_key), Height(0)) for one in record.validators)
+        witnesses = max(len(claims) - record.quorum, 1) + 1
+        witnessed = claims[-witnesses] if witnesses <= len(claims) else Height(0)
+        return max(self._executor.head.height, self._certified, witnessed)
+
+    def _request_proof(self, peer: PeerId, height: Height) -> None:
+        """Ask a peer for its newest block, ahead of the ranges, if only its word says that we are behind."""
+        if not self._find_proven_height() <= self._executor.head.height + 1 < height:
+            return
+        now, (asked, asked_at) = trio.current_time(), self._proofs_asked.get(peer, (0, -math.inf))
+        if height != asked and now >= asked_at + PROOF_SECONDS and not self._is_asked_aside(peer):
+            self._proofs_asked[peer] = height, now
+            self._request(peer, None, height, 1)
+
+    def _is_certified(self, blocks: list[tuple[Block, Certificate]]) -> bool:
+        """Return whether blocks lead to one that is final in this epoch. Later epochs cannot be judged."""
+        last, certificate = blocks[-1]
+        trust = Trust(self._executor.rules.genesis_hash, self._executor.record)
+        try:
+            verify_header(trust, last.header, certificate)
+        except Rejected:
+            return False
+        return all(upper.header.parent_id == lower.id for (lower, _), (upper, _) in pairwise(blocks))
+
     # --- repairing
 
     def _request_repairs(self) -> None:
@@ -412,8 +448,7 @@ class BlockSync:
                 continue
             self._repair_turn += 1
             peer = peers[self._repair_turn % len(peers)]
-            waiting = self._asked.get(peer, ())
-            if not any(asked.request is None and not asked.is_failed for asked in waiting):
+            if not self._is_asked_aside(peer):
                 self._request(peer, None, height, 1)
 
     async def _repair(self, peer: PeerId, height: Height, raw: _Raw) -> None:
@@ -463,3 +498,8 @@ class BlockSync:
             size += len(raw[0])
         self._served_bytes[peer] = self._served_bytes.get(peer, 0) + size
         return tuple(found)
+
+
+def _rank(one: Pending[GetBlocks], count: int) -> tuple[bool, ...]:
+    """Order the requests that so many blocks may answer. A late answer must not seem to be a wrong one."""
+    return one.asked.count != count, one.asked.count < count, one.has_stalled, one.number is None

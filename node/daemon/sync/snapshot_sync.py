@@ -8,7 +8,6 @@ nothing in memory may stand on a state that is replaced. A node that has a chain
 
 from collections import deque
 from collections.abc import Callable
-from dataclasses import dataclass
 from typing import Final, assert_never
 
 import trio
@@ -16,6 +15,7 @@ import trio
 from node.common.config import Config
 from node.common.errors import OperationError
 from node.common.log import get_logger
+from node.daemon.net.transfers import Requests
 from node.daemon.net.transport import Channel, PeerId, Transport
 from node.daemon.net.wire import FrameKind, frame
 from node.daemon.sync.snapshot_schedule import SnapshotMaker
@@ -43,6 +43,7 @@ from protocol.sync.snapshot_planner import (
     Answered,
     Ask,
     AskFailed,
+    AskSlow,
     KeepChunk,
     LiarFound,
     NothingOffered,
@@ -57,9 +58,6 @@ from protocol.types import Height, PublicKey
 
 EMPTY_BLOCKS_MAX: Final = 64
 """A node with so few blocks counts as empty: they are what it was told while it found out how far it lags."""
-
-REQUEST_SECONDS_MAX: Final = 5.0
-"""What has not come by then counts as refused."""
 
 ALONE_SECONDS_MAX: Final = 10.0
 """How long a snapshot is waited for while no peer is connected; then blocks are fetched."""
@@ -131,24 +129,17 @@ class SnapshotServer:
         return self._offer
 
 
-@dataclass(frozen=True, slots=True)
-class _Waiting:
-    """A request under way. Only what is asked tells which answer belongs to it."""
-
-    request: int
-    asked: GetOffer | GetEpochs | GetChunk
-    deadline: float
-
-    def is_answered_by(self, message: SnapshotMessage) -> bool:
-        match self.asked, message:
-            case GetOffer(), Offer() | NoOffer():
-                return True
-            case GetEpochs(first), Epochs(answered, _):
-                return first == answered
-            case GetChunk(_, digest), Chunk(found, _):
-                return digest == found
-            case _:
-                return False
+def _is_answer(asked: SnapshotMessage, message: SnapshotMessage) -> bool:
+    """Only what was asked tells which request an answer belongs to."""
+    match asked, message:
+        case GetOffer(), Offer() | NoOffer():
+            return True
+        case GetEpochs(first), Epochs(answered, _):
+            return first == answered
+        case GetChunk(_, digest), Chunk(found, _):
+            return digest == found
+        case _:
+            return False
 
 
 class SnapshotSync:
@@ -184,7 +175,7 @@ class SnapshotSync:
         self._server = SnapshotServer(store, folder)
         self._planner: SnapshotPlanner | None = None
         self._is_over = False
-        self._waiting: dict[PeerId, list[_Waiting]] = {}
+        self._requests = Requests[SnapshotMessage](network)
         self._inputs: deque[SnapshotInput] = deque()
         self._arrived = trio.Event()
         self._log = get_logger("snapshot")
@@ -230,7 +221,7 @@ class SnapshotSync:
 
     def lose(self, peer: PeerId) -> None:
         """Take note of a peer that is gone."""
-        self._waiting.pop(peer, None)
+        self._requests.lose(peer)
         if self._planner is not None:
             self._feed(PeerLost(PublicKey(peer)))
 
@@ -240,7 +231,7 @@ class SnapshotSync:
         Raises:
             Rejected: it does not decode, or is larger than requested; the peer is at fault.
         """
-        if len(payload) > UNASKED_BYTES_MAX and not self._waiting.get(peer):
+        if len(payload) > UNASKED_BYTES_MAX and not self._requests.list_pending(peer):
             # It may be late only, so it is no offence.
             raise Rejected(Code.TOO_LARGE, "a part of a snapshot that nobody asked for", retry=True)
         message = decode_snapshot_message(payload)
@@ -250,11 +241,11 @@ class SnapshotSync:
                 if answer is not None:
                     self._network.send(peer, Channel.BULK, frame(FrameKind.SNAPSHOT, answer))
             case Offer() | NoOffer() | Epochs() | Chunk():
-                waiting = self._waiting.get(peer, [])
-                matching = [one for one in waiting if one.is_answered_by(message)]
-                if matching:
-                    waiting.remove(matching[0])
-                    self._feed(Answered(matching[0].request, message))
+                for one in self._requests.list_pending(peer):
+                    if one.number is not None and _is_answer(one.asked, message):
+                        self._requests.close(peer, one)
+                        self._feed(Answered(one.number, message, PublicKey(peer)))
+                        break
             case _:
                 assert_never(message)
 
@@ -265,7 +256,10 @@ class SnapshotSync:
             nursery.start_soon(self._maker.run)
             while True:
                 while self._inputs and self._planner is not None:
-                    for effect in self._planner.step(self._inputs.popleft()):
+                    event = self._inputs.popleft()
+                    for effect in self._planner.step(event):
+                        if isinstance(effect, KeepChunk) and isinstance(event, Answered) and event.peer:
+                            self._requests.reward(PeerId(event.peer), len(effect.data))
                         await self._perform(effect)
                     await trio.lowlevel.checkpoint()
                 self._arrived = trio.Event()
@@ -274,8 +268,7 @@ class SnapshotSync:
     async def _perform(self, effect: SnapshotEffect) -> None:
         match effect:
             case Ask(request, peer, message):
-                waiting = _Waiting(request, message, trio.current_time() + REQUEST_SECONDS_MAX)
-                self._waiting.setdefault(PeerId(peer), []).append(waiting)
+                self._requests.add(PeerId(peer), request, message)
                 data = encode_snapshot_message(message)
                 self._network.send(PeerId(peer), Channel.BULK, frame(FrameKind.SNAPSHOT, data))
             case KeepChunk(digest, data):
@@ -307,10 +300,9 @@ class SnapshotSync:
                 accompanied_at = now
             elif self.is_fetching and now - accompanied_at > ALONE_SECONDS_MAX:
                 self._give_up("nobody is there to ask")
-            for waiting in self._waiting.values():
-                for late in [one for one in waiting if now > one.deadline]:
-                    waiting.remove(late)
-                    self._feed(AskFailed(late.request))
+            for one in self._requests.find_changes():
+                assert one.number is not None, "the planner makes every request"
+                self._feed(AskFailed(one.number) if one.has_stalled else AskSlow(one.number))
             await trio.sleep(TICK_SECONDS)
 
     def _feed(self, event: SnapshotInput) -> None:

@@ -343,3 +343,17 @@ def test_an_anchor_of_a_lower_epoch_takes_only_its_own_seals() -> None:
     ready = effects[-1]
     assert isinstance(ready, SnapshotReady)
     assert ready.anchor == Anchor(tuple(world.seals), offer.header, offer.certificate)
+
+
+def test_a_peer_that_offers_a_snapshot_and_never_has_its_chunks_is_left_out() -> None:
+    world = World()
+    planner = world.planner()
+    waiting, effects = asks(planner.step(PeerFound(name(1)))), []
+    for _ in range(10 * FAILURES_MAX):
+        if waiting:
+            ask = waiting.pop(0)
+            is_chunk = isinstance(ask.message, GetChunk)
+            answer = Chunk(ask.message.digest, None) if is_chunk else world.answer(ask)
+            effects += (news := planner.step(Answered(ask.request, answer)))
+            waiting += asks(news)
+    assert NothingOffered() in effects

@@ -135,6 +135,9 @@ def test_silence_makes_one_question_after_the_other_and_then_an_end(stage: Stage
         stage.later()
         asked += len(stage.assembler.tick(stage.now)[1])
     assert asked == ASKS_MAX
+    late = Txs(stage.block.id, tuple(t.raw for t in stage.txs))
+    [(_, proposal, _)] = stage.assembler.add(LEADER, late)
+    assert proposal.block == stage.block, "an answer counts however late it comes"
 
 
 def test_what_arrives_by_itself_meanwhile_counts(stage: Stage) -> None:

@@ -53,11 +53,12 @@ class Node:
         self.state, self.height, self.time_ms = MemoryState(), 0, NOW * 1_000
         self.is_caught_up, self.sent, self.version = True, [], OURS.newest
         self.vault = DirectoryVault(home, derive_vault_key(key))
-        self.key, self.other = key, None
+        self.key, self.other, self.streamed = key, None, 0
         network = SimpleNamespace(
             me=key.public_key,
             peers=lambda: tuple(one.public_key for one in (ME, FELLOW, OTHER) if one is not key),
             send=self.send,
+            count_streamed_bytes=lambda _: self.streamed,
         )
         self.keeper = DirectoryKeeper(
             home,
@@ -342,7 +343,7 @@ def test_a_successor_of_an_earlier_release_is_offered_nothing(tmp_path):
 
 def test_an_upload_waits_for_its_second_copy_as_long_as_a_slow_link_takes(tmp_path):
     async def confirm(node):
-        await trio.sleep(17)  # 2 MiB at 1 Mbit/s
+        await stream(node, 900_000)
         ((_, (_, number, *_)),) = node.list_sent(Kind.PUT)
         node.keeper.peers.on_frame(FELLOW.public_key, codec.encode((int(Kind.KEPT), number, 0, ())))
 
@@ -351,10 +352,39 @@ def test_an_upload_waits_for_its_second_copy_as_long_as_a_slow_link_takes(tmp_pa
         await trio.sleep(5)
         async with trio.open_nursery() as nursery:
             nursery.start_soon(confirm, node)
-            assert await node.keeper.peers.copy([Item(ITEMS[0].raw.ljust(2 << 20))]) == 1
+            assert await node.keeper.peers.copy([Item(ITEMS[0].raw.ljust(900_000))]) == 1
         began = trio.current_time()
-        assert await node.keeper.peers.copy([Item(ITEMS[0].raw.ljust(1 << 20))] * 3) == 0
-        assert trio.current_time() - began == pytest.approx(COPY_SECONDS_MAX)
+        assert await node.keeper.peers.copy(ITEMS) == 0
+        assert trio.current_time() - began < 5, "nobody waits long for a silent fellow"
+        began = trio.current_time()
+        async with trio.open_nursery() as nursery:
+            nursery.start_soon(stream, node, 16 << 20)
+            assert await node.keeper.peers.copy([Item(ITEMS[0].raw.ljust(1 << 20))] * 3) == 0
+            assert trio.current_time() - began == pytest.approx(COPY_SECONDS_MAX)
+
+    run(tmp_path, story)
+
+
+async def stream(node, size, bytes_a_second=40_000):
+    for _ in range(size // bytes_a_second):
+        await trio.sleep(1)
+        node.streamed += bytes_a_second
+
+
+@pytest.mark.parametrize("is_streaming", [True, False])
+def test_fetched_items_count_however_long_they_take(tmp_path, is_streaming):
+    async def story(node):
+        items = draft_new_record(ADA, Details("Eda"), Contacts()).items
+        node.commit([ME, FELLOW], items)
+        await trio.sleep(5)
+        ((_, (_, number, *_)),) = node.list_sent(Kind.GET)
+        await stream(node, 4 << 20 if is_streaming else 0)
+        await trio.sleep(0 if is_streaming else 100)
+        assert (len(node.list_sent(Kind.GET)) == 1) is is_streaming
+        answer = (int(Kind.ITEMS), number, len(items), tuple(item.raw for item in items))
+        node.keeper.peers.on_frame(FELLOW.public_key, codec.encode(answer))
+        await trio.sleep(60)
+        assert all(node.vault.find(ADA, item.compute_commitment()) for item in items)
 
     run(tmp_path, story)
 

@@ -1,7 +1,7 @@
 """Rows and heights from a peer are taken only when the state, or a certificate, vouches for them."""
 
 from collections.abc import AsyncIterator, Iterator
-from contextlib import asynccontextmanager, closing
+from contextlib import asynccontextmanager, closing, suppress
 from pathlib import Path
 
 import pytest
@@ -47,6 +47,13 @@ class Wire:
 
     def __init__(self) -> None:
         self.to: PeerJournal | None = None
+        self.up, self.bytes_a_second = (PEER,), 0
+
+    def peers(self) -> tuple[bytes, ...]:
+        return self.up
+
+    def count_streamed_bytes(self, peer: bytes) -> int:
+        return int(trio.current_time() * self.bytes_a_second)
 
     def send(self, peer: bytes, channel: int, data: bytes) -> None:
         if self.to is not None:
@@ -175,7 +182,20 @@ async def test_a_peer_that_lacks_rows_or_names_other_blocks_is_left(stores, tmp_
 async def test_a_silent_peer_is_left(stores, autojump_clock) -> None:
     with pytest.raises(NotFetched, match="does not answer"):
         await PeerJournal(stores[1], Wire(), lambda _: 2).fetch_height_before(PEER, YEAR.times.stop)
-    assert trio.current_time() == peer_journal.ANSWER_SECONDS_MAX
+    assert trio.current_time() < 60
+
+
+@pytest.mark.parametrize(
+    ("bytes_a_second", "others", "is_left"), [(10_000, 1, False), (10, 0, False), (10, 1, True)]
+)
+async def test_a_peer_that_keeps_sending_is_left_only_if_it_trickles_beside_another(
+    stores, autojump_clock, bytes_a_second, others, is_left
+) -> None:
+    wire = Wire()
+    wire.up, wire.bytes_a_second = (PEER, *[b"\2" * 33] * others), bytes_a_second
+    with trio.move_on_after(300) as waiting, suppress(NotFetched):
+        await PeerJournal(stores[1], wire, lambda _: 2).fetch_height_before(PEER, YEAR.times.stop)
+    assert waiting.cancelled_caught is not is_left
 
 
 def test_frames_and_pages_at_their_limits_and_one_above(stores) -> None:

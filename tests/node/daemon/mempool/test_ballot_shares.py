@@ -102,6 +102,20 @@ def list_shares():
     return list(Path().glob("n?/share-*"))
 
 
+def test_a_confirmation_counts_however_late_it_comes(nodes):
+    async def story():
+        origin = nodes.shares[ORIGIN]
+        hear, late = origin.on_frame, []
+        origin.on_frame = lambda *frame: late.append(frame)
+        assert not await nodes.hand_in()
+        for frame in late[:2]:
+            hear(*frame)
+        [handed] = nodes.boxes[ORIGIN].list_held()
+        assert await origin.share(handed)
+
+    nodes.play(story)
+
+
 def test_a_ballot_is_cast_although_its_node_has_lost_its_disk_and_the_holders_have_restarted(nodes):
     async def story():
         assert await nodes.hand_in()

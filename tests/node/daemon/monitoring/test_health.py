@@ -169,6 +169,18 @@ async def test_an_observer_sees_the_quorum_go_and_come_back(tmp_path: Path) -> N
         await net.until(lambda: Seen(net, 3).samples["quorum",] == 1)
 
 
+async def test_a_node_whose_newest_block_is_old_is_not_ready(tmp_path: Path) -> None:
+    async with cluster(tmp_path, validators_count=1, observers=1) as net:
+        await height_everywhere(net, 1)
+        await net.until(lambda: Seen(net, 1).is_ready)
+        observer, made_ms = net.nodes[1], net.nodes[1].executor.head.time_ms
+        for age_ms, kinds in ((0, set()), (1_000, {"behind"})):
+            now_ms = made_ms + health.HEAD_AGE_SECONDS_MAX * 1_000 + age_ms
+            observer.agreed_clock.wall_ms = lambda now_ms=now_ms: now_ms
+            assert (Seen(net, 1).kinds, Seen(net, 1).is_ready) == (kinds, not kinds)
+        assert "no block for 15 minutes" in Seen(net, 1).text
+
+
 async def test_an_old_backup_is_seen_and_ends_nothing(tmp_path: Path) -> None:
     async with cluster(tmp_path, validators_count=1) as net:
         await height_everywhere(net, 1)

@@ -167,6 +167,10 @@ class SimTransport:
         validators = [node.me for node in self._hub.list_linked(self) if node.validator]
         return sum(self.send(peer, channel, data) for peer in validators)
 
+    def count_streamed_bytes(self, peer: PeerId) -> int:
+        """Frames arrive whole here."""
+        return 0
+
     async def receive(self) -> Received:
         """Wait for the next frame or event."""
         if self._inbox:

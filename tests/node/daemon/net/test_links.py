@@ -301,3 +301,15 @@ async def test_a_lane_that_had_its_share_rests_and_a_ban_drops_what_waits() -> N
         assert await two.receive() == Frame(one.me, Channel.BULK, b"x")
         two.ban(one.me, 3_600.0, "it floods")
         assert await two.receive() == PeerDown(one.me, "it floods")
+
+
+async def test_only_a_frame_that_moves_in_parts_counts_as_streamed() -> None:
+    async with linked_pair() as (one, two):
+        for channel, size in ((Channel.BULK, 100), (Channel.VOTE, 500_000)):
+            one.send(two.me, channel, bytes(size))
+            await receive_frame(two)
+        assert one.count_streamed_bytes(two.me) == two.count_streamed_bytes(one.me) == 0
+        one.send(two.me, Channel.BULK, bytes(1 << 20))
+        await receive_frame(two)
+        assert 1 << 19 < one.count_streamed_bytes(two.me) < 1 << 20
+        assert 1 << 19 < two.count_streamed_bytes(one.me) < 1 << 20

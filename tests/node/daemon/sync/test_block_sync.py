@@ -1,6 +1,7 @@
 """Block sync over a wire that loses, with peers that lie, flood or are greedy."""
 
 import time
+from collections import Counter
 from collections.abc import AsyncIterator, Sequence
 from contextlib import asynccontextmanager
 from pathlib import Path
@@ -11,17 +12,16 @@ import pytest
 import trio
 from trio.testing import MockClock
 
+from node.daemon.net.transfers import REQUESTS_KEPT_MAX, STALL_SECONDS
 from node.daemon.net.transport import Channel, PeerId
 from node.daemon.net.wire import FrameKind, split
 from node.daemon.sync import block_sync as sync_module
 from node.daemon.sync.block_sync import (
-    ASKED_MAX,
     FAILING_SECONDS_MAX,
     INPUTS_WAITING_MAX,
     LAG_SECONDS,
     LYING_SECONDS,
     LYING_SECONDS_MAX,
-    REQUEST_SECONDS_MAX,
     SERVED_WAITING_MAX,
     STATUS_SECONDS,
     TICK_SECONDS,
@@ -63,6 +63,9 @@ class Node:
         self.sent: list[tuple[PeerId, SyncMessage]] = []
         self.machine = SimpleNamespace(record=executor.record, is_validating=True)
         self.liars: list[PeerId] = []
+        self.streamed = Counter[PeerId]()
+        self.proofs: list[SyncMessage] = []
+        self.last_proofs: dict[PeerId, Any] = {}
         self.sync = BlockSync(store, executor, self, self, on_liar=self.liars.append)  # type: ignore[arg-type]
 
     def decode_block(self, data: bytes) -> Block:
@@ -85,14 +88,22 @@ class Node:
         assert channel is Channel.BULK
         kind, payload = split(data)
         assert kind is FrameKind.SYNC
-        self.sent.append((peer, decode_sync(payload)))
+        self.sent.append((peer, message := decode_sync(payload)))
+        if self.sync._proofs_asked.get(peer) != self.last_proofs.get(peer):
+            self.last_proofs[peer] = self.sync._proofs_asked.get(peer)
+            self.proofs += [message] if self.last_proofs[peer] else []
         return True
+
+    def count_streamed_bytes(self, peer: PeerId) -> int:
+        return self.streamed[peer]
 
     def hear(self, peer: PeerId, message: SyncMessage) -> None:
         self.sync.on_frame(peer, encode_sync(message))
 
     def asked(self, peer: PeerId) -> list[GetBlocks]:
-        return [message for to, message in self.sent if to == peer and isinstance(message, GetBlocks)]
+        """List the requests to a peer, without those for the proof of its height."""
+        asked = [message for to, message in self.sent if to == peer and isinstance(message, GetBlocks)]
+        return [one for one in asked if not any(one is proof for proof in self.proofs)]
 
 
 def serving(folder: Path, blocks: int) -> Node:
@@ -134,7 +145,7 @@ async def test_a_lagging_node_fetches_and_commits(tmp_path: Path, autojump_clock
         full.hear(OBSERVER, GetStatus())
         node.hear(peer, full.sent.pop()[1])
         await trio.testing.wait_all_tasks_blocked()
-        assert node.asked(peer) == [GetBlocks(Height(1), 5)] and node.sync.is_behind
+        assert node.asked(peer) == [GetBlocks(Height(1), 5)] and node.sync.claimed_height == 5
         node.hear(peer, await answer(full, node.asked(peer)[0]))
         await trio.testing.wait_all_tasks_blocked()
         assert node.executor.head == full.executor.head and not node.sync.is_behind
@@ -151,7 +162,9 @@ async def test_a_node_says_from_where_on_it_has_blocks_and_is_asked_for_no_other
         assert not node.asked(begun), "it has not said what it has"
         node.hear(begun, ChainStatus(Height(5), full.executor.head.block_id, Height(4)))
         await trio.testing.wait_all_tasks_blocked()
-        assert not node.asked(begun) and node.sync.is_stranded and not node.sync.is_behind
+        node.hear(begun, await answer(full, GetBlocks(Height(5), 1)))
+        await trio.testing.wait_all_tasks_blocked()
+        assert not node.asked(begun) and node.sync.is_stranded
         node.store.damaged.add(Height(2))
         node.sync._request_repairs()
         assert not node.asked(begun) and node.asked(whole) == [GetBlocks(Height(2), 1)]
@@ -176,7 +189,7 @@ async def test_an_answer_that_is_lost_does_not_shift_the_later_ones(
     async with lagging(tmp_path, full) as node:
         peer = node.up[0]
         node.hear(peer, ChainStatus(Height(2), full.executor.head.block_id, Height(1)))
-        await trio.sleep(REQUEST_SECONDS_MAX + 1)
+        await trio.sleep(STALL_SECONDS + 1)
         node.hear(peer, head)
         await trio.testing.wait_all_tasks_blocked()
         lost, *later = node.asked(peer)
@@ -194,7 +207,7 @@ async def test_a_range_that_comes_late_is_asked_for_again(tmp_path: Path, autoju
         node.hear(one, ChainStatus(Height(6), full.executor.head.block_id, Height(1)))
         await trio.testing.wait_all_tasks_blocked()
         node.hear(two, ChainStatus(Height(6), full.executor.head.block_id, Height(1)))
-        await trio.sleep(REQUEST_SECONDS_MAX + 1)
+        await trio.sleep(STALL_SECONDS + 1)
         [again] = node.asked(two)
         node.hear(two, await answer(full, again))
         await trio.testing.wait_all_tasks_blocked()
@@ -236,14 +249,14 @@ async def test_a_peer_that_never_answers_leaves_little_behind(
     full = serving(tmp_path, 3)
     async with lagging(tmp_path, full) as node:
         peer = node.up[0]
-        for _ in range(4 * ASKED_MAX):
+        for _ in range(4 * REQUESTS_KEPT_MAX):
             node.hear(peer, ChainStatus(Height(3), full.executor.head.block_id, Height(1)))
-            await trio.sleep(REQUEST_SECONDS_MAX + 1)
-        assert len(node.asked(peer)) > ASKED_MAX
-        assert len(node.sync._asked[peer]) == ASKED_MAX
+            await trio.sleep(STALL_SECONDS + 1)
+        assert len(node.asked(peer)) > REQUESTS_KEPT_MAX
+        assert len(node.sync._requests.list_pending(peer)) == REQUESTS_KEPT_MAX
         assert not node.liars, "who is slow does not lie"
         node.sync.lose(peer)
-        assert peer not in node.sync._asked
+        assert not node.sync._requests.list_pending(peer)
 
 
 @pytest.mark.parametrize("is_validating", [True, False])
@@ -325,7 +338,7 @@ async def test_a_claim_that_nobody_keeps_is_believed_less_and_less(
                 node.hear(liar, Blocks(()))
             node.sent.clear()
             await trio.testing.wait_all_tasks_blocked()
-            behind += node.sync.is_behind
+            behind += node.sync.claimed_height > 0
             await trio.sleep(STATUS_SECONDS)
         assert 0 < behind < 60
 

@@ -1,6 +1,7 @@
 """The parts around the planner: what is served, what nobody asked for, a chunk that rots before its use."""
 
 import time
+from collections import Counter
 from pathlib import Path
 
 import pytest
@@ -9,13 +10,13 @@ from trio.testing import MockClock
 
 from node.common.config import Config
 from node.common.errors import OperationError
+from node.daemon.net.transfers import STALL_SECONDS
 from node.daemon.net.transport import Channel, PeerId
 from node.daemon.net.wire import FrameKind, split
 from node.daemon.sync import snapshot_sync as joining_module
 from node.daemon.sync.snapshot_sync import (
     ALONE_SECONDS_MAX,
     EMPTY_BLOCKS_MAX,
-    REQUEST_SECONDS_MAX,
     TICK_SECONDS,
     UNASKED_BYTES_MAX,
     SnapshotSync,
@@ -58,6 +59,7 @@ class Node:
         self.stops = 0
         config = Config(folder.path.parent, snapshot_lag_blocks=10)
         self.liars: list[PeerId] = []
+        self.streamed = Counter[PeerId]()
         self.joining = SnapshotSync(config, store, self, lambda: self.height, self.stop, self.liars.append)  # type: ignore[arg-type]
 
     def stop(self) -> None:
@@ -71,6 +73,9 @@ class Node:
         assert (kind, channel) == (FrameKind.SNAPSHOT, Channel.BULK)
         self.sent.append((peer, decode_snapshot_message(payload)))
         return True
+
+    def count_streamed_bytes(self, peer: PeerId) -> int:
+        return self.streamed[peer]
 
     def hear(self, peer: PeerId, message: SnapshotMessage) -> None:
         self.joining.on_frame(peer, encode_snapshot_message(message))
@@ -189,7 +194,7 @@ async def test_without_an_offer_blocks_are_let_through(
     async with trio.open_nursery() as nursery:
         nursery.start_soon(empty.joining.run)
         assert empty.joining.holds_blocks(Height(20))
-        await trio.sleep(REQUEST_SECONDS_MAX + 1)
+        await trio.sleep(STALL_SECONDS + 1)
         assert not empty.joining.holds_blocks(Height(20)) and not empty.joining.is_fetching
         nursery.cancel_scope.cancel()
 

@@ -16,7 +16,7 @@ from typing import Any, Final
 import trio
 
 from node.common.clock import Clock, SystemClock
-from node.common.config import NODE_KEY, Config, is_loopback, load
+from node.common.config import NODE_KEY, Config, load
 from node.common.errors import OperationError, first_of
 from node.common.fault_reports import FaultReports
 from node.common.i18n.message import _
@@ -794,9 +794,7 @@ def _peer_set(config: Config, record: EpochRecord, me: PublicKey) -> tuple[PeerE
     places: dict[PublicKey, tuple[Address, ...]] = {
         peer.node_key: (Address(peer.host, peer.port),) for peer in config.peers
     }
-    # A node that listens on loopback cannot be reached by peers elsewhere: it dials them all.
-    is_hidden = is_loopback(config.listen_host) and not all(is_loopback(peer.host) for peer in config.peers)
-    places[me] = () if is_hidden else (Address(config.listen_host, config.listen_port),)
+    places[me] = ()
     return tuple(
         PeerEntry(PeerId(key), places.get(key, ()), key in validators)
         for key in sorted(validators | places.keys())

@@ -10,6 +10,8 @@ Rules:
     2. The roster gate decides right after the handshake, before a stranger can speak any protocol.
     3. No fault that a peer can cause leaves a handler: libp2p would end the whole process.
     4. Of two connections of one peer the newest lives; the older one is usually a dead one not yet noticed.
+    5. When two nodes have dialled each other at the same time, both keep the connection that the smaller ID
+       has opened, whichever of the two each saw first.
 """
 
 import ipaddress
@@ -45,6 +47,7 @@ from libp2p.network.auto_connector import AutoConnector
 from libp2p.network.config import ConnectionConfig, RetryConfig
 from libp2p.network.connection.raw_connection import RawConnection
 from libp2p.network.connection.swarm_connection import SwarmConn
+from libp2p.network.exceptions import SwarmException
 from libp2p.network.stream.net_stream import NetStream
 from libp2p.network.swarm import Swarm
 from libp2p.peer.id import ID as ID
@@ -429,6 +432,9 @@ class _Swarm(Swarm):
     """Own the connections; a slot is free again when its connection ends, and strangers get few of them."""
 
     handshake_limits: HandshakeLimits
+    me: PeerId
+    kept: dict[PeerId, tuple[Connection, float]]
+    """The accepted connection of each peer, and since when. libp2p lists it only some turns later."""
 
     def _init_connection_management(self) -> None:
         super()._init_connection_management()
@@ -438,9 +444,15 @@ class _Swarm(Swarm):
         return [cast(_MuxedConn, conn.muxed_conn) for conn in self.get_connections()]
 
     async def add_conn(self, muxed_conn: IMuxedConn, direction: str = "unknown") -> SwarmConn:
-        for conn in self.get_connections(muxed_conn.peer_id):
-            if conn.muxed_conn is not muxed_conn:
-                cast(_MuxedConn, conn.muxed_conn).connection.abort("replaced by a newer connection")
+        new, now = cast(_MuxedConn, muxed_conn).connection, trio.current_time()
+        old, since = self.kept.get(new.peer, (new, now))
+        if old is not new and not old.closed.is_set():
+            is_crossing = old.is_dialer != new.is_dialer and now < since + HANDSHAKE_S
+            if is_crossing and old.is_dialer == (self.me < new.peer):
+                new.abort("both nodes have dialled")
+                raise SwarmException(new.reason)
+            old.abort("replaced by a newer connection")
+        self.kept[new.peer] = new, now
         return await super().add_conn(muxed_conn, direction)
 
     async def _do_handle_inbound_connection(
@@ -528,6 +540,7 @@ class Host:
             ),
         )
         self._swarm.handshake_limits = HandshakeLimits()
+        self._swarm.me, self._swarm.kept = self.me, {}
         self._host = _GuardedHost(self._swarm, disable_identify_address_discovery=True)
         self._host.on_fault = self._on_fault
 
@@ -540,6 +553,11 @@ class Host:
     def connections(self) -> tuple[Connection, ...]:
         """List the live connections."""
         return tuple(muxed.connection for muxed in self._swarm.muxed_conns())
+
+    def find_connection(self, peer: PeerId) -> Connection | None:
+        """Return the live connection of a peer, whichever side has dialled."""
+        kept = self._swarm.kept.get(peer)
+        return None if kept is None or kept[0].closed.is_set() else kept[0]
 
     @property
     def inbound_slots_free(self) -> int:

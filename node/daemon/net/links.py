@@ -11,6 +11,7 @@ Rules:
     5. The dialler says hello first (`hello.py`); two programs with no version in common have no link.
     6. Peers are received in turn, and a lane rests when it has had its share of the time
        (`peer_scheduler.py`).
+    7. Both sides dial while there is no connection, since either may be behind NAT or have a new address.
 """
 
 import logging
@@ -49,7 +50,6 @@ from node.daemon.net.transport import (
     PeerId,
     PeerUp,
     Received,
-    dials,
 )
 from protocol.errors import Rejected
 
@@ -79,6 +79,13 @@ LANES_S = 10.0
 FIRST_BACKOFF_S = 0.2
 LAST_BACKOFF_S = 1.0
 """A dial to a node that is away costs one packet, and a longer wait is one that members feel."""
+
+HEAD_START_S = 0.5
+"""The greater ID waits so long before its first dial, so that two dials rarely cross."""
+
+LONG_UNLINKED_S = 600.0
+LONG_BACKOFF_S = 15.0
+"""A peer that has had no link for the first time is dialled only once in the second. It dials too."""
 
 STRANGERS_MAX = 100
 """Nodes that are named in the log because they want to connect and may not."""
@@ -173,6 +180,7 @@ class Links:
         self._banned: set[PeerId] = set()
         self._dialers: dict[PeerId, trio.CancelScope] = {}
         self._links: dict[PeerId, _Link] = {}
+        self._unlinked_since: dict[PeerId, float] = {}
         self._nursery: trio.Nursery | None = None
         self._inboxes = {channel: Turns[PeerId, tuple[_Lane | None, Received]]() for channel in Channel}
         self._turn_frames = 0
@@ -204,6 +212,11 @@ class Links:
         """Lend the connection under a link that is up, to read its figures."""
         link = self._links.get(peer)
         return link.connection if link is not None and link.is_up else None
+
+    def measure_unlinked_s(self, peer: PeerId) -> float:
+        """Return for how long this running node has had no link to a peer of the roster."""
+        now = trio.current_time()
+        return now - self._unlinked_since.get(peer, now)
 
     def hello_of(self, peer: PeerId) -> Hello:
         """Return what the program of a peer speaks, as it said on its connection."""
@@ -292,6 +305,7 @@ class Links:
         for peer, link in list(self._links.items()):
             if not self._is_allowed(peer):
                 self._drop(link, "the peer left the roster")
+        self._unlinked_since = {p: since for p, since in self._unlinked_since.items() if p in self._peer_set}
         for connection in self._host.connections:
             if not self._is_allowed(connection.peer):
                 connection.abort("the peer left the roster")
@@ -336,11 +350,14 @@ class Links:
         return peer in self._peer_set and peer != self.me and peer not in self._banned
 
     def _dials(self, peer: PeerId) -> bool:
-        own = self._peer_set.get(self.me, PeerEntry(self.me, ()))
-        return self._is_allowed(peer) and dials(own, self._peer_set[peer])
+        return self._is_allowed(peer) and bool(self._peer_set[peer].addresses)
 
     def _begin_dialling(self, peer: PeerId) -> None:
-        if self._nursery is not None and peer not in self._dialers and self._dials(peer):
+        if self._nursery is None:
+            return
+        if self._is_allowed(peer) and self.connection_to(peer) is None:
+            self._unlinked_since.setdefault(peer, trio.current_time())
+        if peer not in self._dialers and self._dials(peer):
             scope = self._dialers[peer] = trio.CancelScope()
             self._nursery.start_soon(self._redial, peer, scope)
 
@@ -372,23 +389,29 @@ class Links:
     async def _redial(self, peer: PeerId, scope: trio.CancelScope) -> None:
         backoff_s = FIRST_BACKOFF_S
         with scope:
+            await self._give_head_start(peer)
             while self._dials(peer):
                 began = trio.current_time()
                 for address in self._peer_set[peer].addresses:
-                    await self._wait_while_linked(peer)
+                    while connection := self._host.find_connection(peer):
+                        await connection.closed.wait()
+                        backoff_s = FIRST_BACKOFF_S
+                        await self._give_head_start(peer)
                     began = trio.current_time()
                     if await self._link_once(peer, address):
+                        await self._give_head_start(peer)
                         backoff_s, began = FIRST_BACKOFF_S, trio.current_time()
                         break
                 # An unanswered dial was a wait already: the wire may be whole again by now.
                 await trio.sleep_until(began + backoff_s * random.uniform(0.5, 1.5))
-                backoff_s = min(backoff_s * 2, LAST_BACKOFF_S)
+                is_long = self.measure_unlinked_s(peer) >= LONG_UNLINKED_S
+                backoff_s = LONG_BACKOFF_S if is_long else min(backoff_s * 2, LAST_BACKOFF_S)
         del self._dialers[peer]
         self._begin_dialling(peer)  # it may have come back into the roster meanwhile
 
-    async def _wait_while_linked(self, peer: PeerId) -> None:
-        while link := self._links.get(peer):
-            await link.connection.closed.wait()
+    async def _give_head_start(self, peer: PeerId) -> None:
+        if self.me > peer:
+            await trio.sleep(HEAD_START_S)
 
     async def _link_once(self, peer: PeerId, address: Address) -> bool:
         """Dial and serve one link until it ends; return whether its lanes were opened."""
@@ -548,6 +571,7 @@ class Links:
 
     def _raise(self, link: _Link) -> None:
         link.is_up = True
+        self._unlinked_since.pop(link.connection.peer, None)
         link.settled.set()
         self.counters.peers_up += 1
         self._tell(PeerUp(link.connection.peer))
@@ -569,6 +593,7 @@ class Links:
         link.settled.set()
         if link.is_up:
             link.is_up = False
+            self._unlinked_since[peer] = trio.current_time()
             self._tell(PeerDown(peer, link.connection.reason))
             log.debug("peer %s is down: %s", peer.hex(), link.connection.reason)
 

@@ -116,17 +116,6 @@ class Transport(Protocol):
         ...
 
 
-def dials(me: PeerEntry, other: PeerEntry) -> bool:
-    """Return whether `me` is the one of the two that opens the connection.
-
-    Rules:
-        1. A node that cannot be reached dials; between two that can be reached the smaller PeerId dials.
-    """
-    if not other.addresses:
-        return False
-    return not me.addresses or me.peer < other.peer
-
-
 def cannot_listen(missing: str) -> OperationError:
     """Return the error for addresses that could not be bound."""
     return OperationError(

@@ -25,7 +25,7 @@ from node.daemon.consensus.consensus_keys import OwnKeys
 from node.daemon.consensus.signer import Signer
 from node.daemon.net.hello import OURS, Hello
 from node.daemon.net.peer_scoring import BAN_SECONDS, FORGIVEN_A_SECOND, POINTS_MAX, WRONG_POINTS
-from node.daemon.net.transport import Channel, Frame, PeerId, dials
+from node.daemon.net.transport import Channel, Frame, PeerId
 from node.daemon.net.wire import FrameKind, encode_batch
 from node.store.bootstrap import open_store
 from node.store.environment import StorageBroken
@@ -645,24 +645,6 @@ async def test_the_roster_follows_the_epoch(tmp_path: Path, monkeypatch: pytest.
     assert peer_sets == [own | {newcomer}]
     store.close()
     daemon.keys.close()
-
-
-@pytest.mark.parametrize(
-    ("listen_host", "peer_host", "is_dialled"),
-    [
-        ("127.0.0.1", "north.example", True),
-        ("127.0.0.1", "127.0.0.1", False),
-        ("0.0.0.0", "north.example", False),
-    ],
-)
-def test_who_cannot_be_reached_dials_the_others(
-    tmp_path: Path, listen_host: str, peer_host: str, is_dialled: bool
-) -> None:
-    smaller, me = sorted(crypto.public_key_of(_key(10, number)) for number in (1, 2))
-    record = EpochRecord(EpochNumber(0), EngineKind.RAFT, Height(1), ())
-    config = Config(tmp_path, listen_host=listen_host, peers=(Peer("north", smaller, peer_host, 9_400),))
-    peer_set = {entry.peer: entry for entry in daemon_module._peer_set(config, record, me)}
-    assert dials(peer_set[PeerId(me)], peer_set[PeerId(smaller)]) is is_dialled
 
 
 async def test_liars_are_cut_off_as_soon_as_their_lies_are_too_many(

@@ -21,7 +21,7 @@ def secret_of(number: int) -> bytes:
     return number.to_bytes(32, "big")
 
 
-# Sorted by public key: the first of any two dials the second.
+# Sorted by public key: the first of any two has the head start when both dial.
 SECRETS = sorted((secret_of(number) for number in range(1, 9)), key=peer_id_from_secret)
 PEERS = [peer_id_from_secret(secret) for secret in SECRETS]
 
@@ -279,7 +279,7 @@ async def test_who_is_banned_is_cut_and_comes_back_whoever_dials(who: int) -> No
         judge.ban(culprit, 60.0, "once is enough")
         assert judge.peers() == ()
         await until(lambda: judge.peers() == (culprit,))
-        assert trio.current_time() - began >= 1.0 and judge.counters.peers_up == before + 1
+        assert trio.current_time() - began >= 1.0 and judge.counters.peers_up > before
 
 
 async def test_a_stranger_who_knocks_is_named_once(caplog: pytest.LogCaptureFixture) -> None:

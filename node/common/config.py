@@ -36,7 +36,7 @@ NODE_KEY: Final = "node"
 CONSENSUS_KEY: Final = "consensus"
 """Names of the two keys of a node in its key folder (`wallet.keyring`)."""
 
-TIMER_PROFILES: Final = ("local", "wan")
+TIMER_PROFILES: Final = ("auto", "local", "wan")
 LOG_LEVELS: Final = ("debug", "info", "warning", "error")
 LOG_FORMATS: Final = ("auto", "json", "text")
 
@@ -63,7 +63,9 @@ class Config:
     operator: str = _key("", "name of the operator who runs this node, for logs and screens")
     listen_host: str = _key("127.0.0.1", "address on which other nodes reach this one")
     listen_port: int = _key(9400, "port on which other nodes reach this one")
-    timers: str = _key("local", "consensus timers: local (one building) or wan (several towns)")
+    timers: str = _key(
+        "auto", "consensus timers: local, wan, or auto, which is wan if a peer is on another machine"
+    )
     batch_window_ms: int = _key(
         BATCH_WINDOW_MS, "how long a busy leader waits for more transactions to propose"
     )

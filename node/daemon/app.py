@@ -16,7 +16,7 @@ from typing import Any, Final
 import trio
 
 from node.common.clock import Clock, SystemClock
-from node.common.config import NODE_KEY, Config, load
+from node.common.config import NODE_KEY, Config, is_loopback, load
 from node.common.errors import OperationError, first_of
 from node.common.fault_reports import FaultReports
 from node.common.i18n.message import _
@@ -77,6 +77,7 @@ from node.daemon.net.transport import Address, Channel, Frame, PeerDown, PeerEnt
 from node.daemon.net.wire import (
     BATCH_BYTES_MAX,
     FAULTED_VERSION,
+    QUIET_VERSION,
     UNKNOWN_KIND,
     FaultedIds,
     FrameKind,
@@ -102,9 +103,9 @@ from protocol.chain.certificate import Certificate
 from protocol.chain.transaction import SignedTransaction
 from protocol.chain.validators import EpochRecord
 from protocol.consensus.engine import Consensus
-from protocol.consensus.inputs import HandOverAsked, Released, Start
+from protocol.consensus.inputs import HandOverAsked, PaceChanged, Released, Start
 from protocol.consensus.safety import SAFETY_VERSION, SafetyRecord, decode_safety, find_version
-from protocol.consensus.timeouts import LOCAL, WAN
+from protocol.consensus.timeouts import LOCAL, WAN, Timeouts
 from protocol.crypto import SecretKey
 from protocol.errors import Code, Rejected, VersionsMissing
 from protocol.params import BLOCK_INTERVAL_MS_MIN
@@ -117,8 +118,8 @@ SWITCH_SECONDS: Final = 0.0005
 """How long a busy thread keeps the interpreter. The default of 5 ms makes a commit of 1,000 keys in a worker
 wait 0.4 s beside a busy loop; with this it waits 5 ms."""
 
-WAN_KEEPALIVE: Final = Keepalive(5.0, 15.0)
-"""Between towns a peer may be silent for seconds; other profiles keep the defaults of the links."""
+WAN_KEEPALIVE: Final = Keepalive(interval_s=2.0, silence_s=25.0, quiet_s=18.0)
+"""Between towns data may be metered. A link that carries a message in every `REST_MS` needs no ping."""
 
 REFUSALS_LOG_SECONDS: Final = 10.0
 """A peer that sends nonsense is logged once in this time, so that it cannot fill the disk."""
@@ -297,6 +298,8 @@ class Daemon:
         """
         self.settings.reload()
         self.config = self.settings.config
+        self.links.host.set_keepalive(_choose_timers(self.config)[1])
+        self._report_pace()
         self._meet_peer_set()
 
     # --- building the parts
@@ -340,7 +343,7 @@ class Daemon:
 
     def _machine(self, me: PublicKey) -> Consensus:
         head = self.executor.head
-        timeouts = LOCAL if self.config.timers == "local" else WAN
+        timeouts = _choose_timers(self.config)[0]
         genesis_hash = self.executor.rules.genesis_hash
         return Consensus(genesis_hash, me, self.executor.record, head.height, head.block_id, timeouts)
 
@@ -375,9 +378,15 @@ class Daemon:
         return EvidencePool(
             self.config.evidence_path,
             self.executor.check_accusation,
-            lambda data: self.network.broadcast(Channel.BULK, data),
+            self._spread_evidence,
             self._on_pending,
         )
+
+    def _spread_evidence(self, data: bytes) -> None:
+        """The pool repeats its evidence until a block has it, so a link that is backed up can wait."""
+        for validator in self.executor.record.validators:
+            if not self.network.is_backed_up(PeerId(validator.node_key)):
+                self.network.send(PeerId(validator.node_key), Channel.BULK, data)
 
     def _block_sync(self) -> BlockSync:
         return BlockSync(
@@ -486,6 +495,7 @@ class Daemon:
                     self.log.info("peer.up", peer=peer.hex())
                     self.lost_peers.discard(peer)
                     self._report_lost_peers()
+                    self._report_pace()
                     self.agreed_clock.greet(peer)
                     self.intake.offer_again()
                     self.sync.greet(peer)
@@ -494,6 +504,7 @@ class Daemon:
                     self.log.info("peer.down", peer=peer.hex(), why=reason)
                     self.lost_peers.add(peer)
                     self._report_lost_peers()
+                    self._report_pace()
                     self.agreed_clock.lose(peer)
                     self.sync.lose(peer)
                     self.snapshots.lose(peer)
@@ -542,6 +553,11 @@ class Daemon:
         self.driver.on_peers_lost(
             frozenset(self.lost_peers | self.offences.list_suspects(trio.current_time()))
         )
+
+    def _report_pace(self) -> None:
+        peers = frozenset(self.links.peers())
+        older = frozenset(peer for peer in peers if self._version_of(peer) < QUIET_VERSION)
+        self.driver.feed(PaceChanged(_choose_timers(self.config)[0], peers - older, older))
 
     def _refuse(self, peer: PeerId, refusal: Rejected, points: int = WRONG_POINTS) -> None:
         now = trio.current_time()
@@ -784,8 +800,13 @@ def _make_links(
     config: Config, node_key: SecretKey, peer_set: Sequence[PeerEntry], takes: Callable[[PeerId, bytes], bool]
 ) -> Links:
     listen = (Address(config.listen_host, config.listen_port),)
-    keepalive = None if config.timers == "local" else WAN_KEEPALIVE
-    return Links(node_key.reveal(), listen, peer_set, keepalive=keepalive, takes=takes)
+    return Links(node_key.reveal(), listen, peer_set, keepalive=_choose_timers(config)[1], takes=takes)
+
+
+def _choose_timers(config: Config) -> tuple[Timeouts, Keepalive]:
+    is_spread = not all(is_loopback(peer.host) for peer in config.peers)
+    is_wan = config.timers == "wan" or (config.timers == "auto" and is_spread)
+    return (WAN, WAN_KEEPALIVE) if is_wan else (LOCAL, Keepalive())
 
 
 def _peer_set(config: Config, record: EpochRecord, me: PublicKey) -> tuple[PeerEntry, ...]:

@@ -62,7 +62,7 @@ from protocol.consensus.effects import (
 )
 from protocol.consensus.epoch_rules import EpochRules
 from protocol.consensus.equivocation import Witness
-from protocol.consensus.inputs import Verdict
+from protocol.consensus.inputs import PaceChanged, Verdict
 from protocol.consensus.messages import (
     BftStatus,
     Decided,
@@ -82,7 +82,7 @@ from protocol.consensus.messages import (
 from protocol.consensus.polka import Polka, list_votes
 from protocol.consensus.proposal_delays import ProposalDelays
 from protocol.consensus.safety import BftSafety
-from protocol.consensus.timeouts import ROUND_MS_MAX, Timeouts, TimerKey, TimerKind, compute_round_ms
+from protocol.consensus.timeouts import REST_MS, ROUND_MS_MAX, Timeouts, TimerKey, TimerKind, compute_round_ms
 from protocol.consensus.timers import Timers
 from protocol.consensus.votes import is_decision
 from protocol.params import HEARTBEAT_BLOCK_SECONDS
@@ -111,6 +111,7 @@ class Bft:
         "_is_awake",
         "_is_decided",
         "_lost",
+        "_may_rest",
         "_out",
         "_own",
         "_parent_id",
@@ -143,6 +144,7 @@ class Bft:
         self._timers = Timers(record.number)
         self._out: list[Effect] = []
         self._lost: list[int] = []
+        self._may_rest = False
         self._begin_height(height, parent_id)
 
     def _begin_height(self, height: Height, parent_id: BlockId) -> None:
@@ -262,6 +264,15 @@ class Bft:
         lost = [index for index, one in enumerate(self._record.validators) if one.node_key in node_keys]
         self._lost = lost if len(lost) < self._heard.rounds.blocking else []
         self._react()
+        return self._take()
+
+    def set_pace(self, pace: PaceChanged) -> list[Effect]:
+        """Take the timers and the links. At rest, a peer that has just come is told soon where we are."""
+        was_resting = self._may_rest and not self._is_awake
+        has_older = any(one.node_key in pace.older for one in self._record.validators)
+        self._timeouts, self._may_rest = pace.timeouts, pace.timeouts.may_rest and not has_older
+        if was_resting:
+            self._set_timer(TimerKind.STATUS, self._timeouts.status_ms)
         return self._take()
 
     def built(self, height: Height, view: View, block: Block) -> list[Effect]:
@@ -583,8 +594,8 @@ class Bft:
     def _on_status_timer(self) -> None:
         self._exchange.begin_turn()
         self._out.append(Broadcast(self._make_status()))
-        timeouts = self._timeouts
-        self._set_timer(TimerKind.STATUS, timeouts.status_ms if self._is_awake else timeouts.status_idle_ms)
+        idle_ms = REST_MS if self._may_rest else self._timeouts.status_idle_ms
+        self._set_timer(TimerKind.STATUS, self._timeouts.status_ms if self._is_awake else idle_ms)
 
     def _make_status(self) -> BftStatus:
         return self._exchange.make_status(self._height, self._view, self._phase, self._heard, self._state)

@@ -25,6 +25,7 @@ from protocol.consensus.inputs import (
     HandOverAsked,
     Input,
     LinksLost,
+    PaceChanged,
     PriorityChanged,
     Received,
     Released,
@@ -81,10 +82,10 @@ class Consensus:
         "_is_started",
         "_lost",
         "_own_key",
+        "_pace",
         "_record",
         "_restored",
         "_sync_target",
-        "_timeouts",
     )
 
     def __init__(
@@ -101,7 +102,7 @@ class Consensus:
         self._record = record
         self._height = height
         self._block_id = block_id
-        self._timeouts = timeouts
+        self._pace = PaceChanged(timeouts)
         self._engine: Raft | Bft | None = None
         self._restored: SafetyRecord | None = None
         self._buffers: dict[Height, list[tuple[int, Message]]] = {}
@@ -151,7 +152,7 @@ class Consensus:
     @property
     def timeouts(self) -> Timeouts:
         """Return the profile of timers."""
-        return self._timeouts
+        return self._pace.timeouts
 
     # --- the entry point
 
@@ -174,6 +175,9 @@ class Consensus:
         if isinstance(event, LinksLost):
             self._lost = event.node_keys
             return engine.lose(self._lost) if isinstance(engine, Bft) else []
+        if isinstance(event, PaceChanged):
+            self._pace = event
+            return [] if engine is None else engine.set_pace(event)
         if isinstance(event, PriorityChanged):
             self._is_low_priority = event.is_low
             return engine.set_priority(is_low=event.is_low) if isinstance(engine, Raft) else []
@@ -226,16 +230,16 @@ class Consensus:
             case EngineKind.RAFT:
                 assert restored is None or isinstance(restored, RaftSafety), "not a record of this epoch"
                 raft = self._engine = Raft(
-                    self._genesis_hash, self._record, own, self.height, self._block_id, self._timeouts
+                    self._genesis_hash, self._record, own, self.height, self._block_id, self.timeouts
                 )
-                ranked = raft.set_priority(is_low=self._is_low_priority)
+                ranked = raft.set_pace(self._pace) + raft.set_priority(is_low=self._is_low_priority)
                 return ranked + raft.start(restored, is_new_epoch=is_new_epoch)
             case EngineKind.BFT:
                 assert restored is None or isinstance(restored, BftSafety), "not a record of this epoch"
                 bft = self._engine = Bft(
-                    self._genesis_hash, self._record, own, self.height, self._block_id, self._timeouts
+                    self._genesis_hash, self._record, own, self.height, self._block_id, self.timeouts
                 )
-                return bft.start(restored) + bft.lose(self._lost)
+                return bft.set_pace(self._pace) + bft.start(restored) + bft.lose(self._lost)
             case _:
                 assert_never(self._record.engine)
 

@@ -13,7 +13,7 @@ from protocol.chain.certificate import Certificate
 from protocol.chain.validators import EpochRecord
 from protocol.consensus.messages import Message
 from protocol.consensus.safety import SafetyRecord
-from protocol.consensus.timeouts import TimerKey
+from protocol.consensus.timeouts import Timeouts, TimerKey
 from protocol.types import BlockId, EpochNumber, Height, PublicKey, TimeMs, View
 
 
@@ -146,6 +146,21 @@ class LinksLost:
 
 
 @dataclass(frozen=True, slots=True)
+class PaceChanged:
+    """A link has come or gone, or the timers have changed. Right or wrong, it only changes when we send.
+
+    Args:
+        timeouts: the profile from now on.
+        current: the node keys of the linked peers that know resting heartbeats.
+        older: those of the other linked peers.
+    """
+
+    timeouts: Timeouts
+    current: frozenset[bytes] = frozenset()
+    older: frozenset[bytes] = frozenset()
+
+
+@dataclass(frozen=True, slots=True)
 class PriorityChanged:
     """Another validator had better lead, as our clock is suspect; or that is over (C6).
 
@@ -166,5 +181,6 @@ Input: TypeAlias = (
     | HandOverAsked
     | WorkWaiting
     | LinksLost
+    | PaceChanged
     | PriorityChanged
 )

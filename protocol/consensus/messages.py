@@ -68,6 +68,8 @@ class MessageKind(IntEnum):
     STATUS = 6
     DECIDED = 7
     HAND_OVER = 8
+    RESTING_BEAT = 9
+    """From version 5 of the messages between nodes on."""
     POLKA_SHOWN = 16
     BFT_STATUS = 17
     VOTE_BUNDLE = 18
@@ -146,6 +148,7 @@ class Heartbeat:
     Args:
         counter: of this leader's beats; answers repeat it.
         has_block: it has proposed at this height.
+        is_resting: the next beat follows only after `timeouts.REST_MS`, unless something happens.
     """
 
     epoch: EpochNumber
@@ -153,6 +156,7 @@ class Heartbeat:
     term: View
     counter: int
     has_block: bool
+    is_resting: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -160,7 +164,7 @@ class Status:
     """Answer a beat, or correct somebody whose term is behind.
 
     Args:
-        beat_counter: of the beat that is answered; 0 when none is.
+        beat_counter: of the beat that is answered; 0 when none is, or its sender cannot rest.
     """
 
     epoch: EpochNumber
@@ -465,7 +469,7 @@ def _fields_of(message: Message) -> tuple[Value, ...]:
             return int(MessageKind.GRANT), message.claim.to_value(), message.voter, message.signature
         case Heartbeat():
             return (
-                int(MessageKind.BEAT),
+                int(MessageKind.RESTING_BEAT if message.is_resting else MessageKind.BEAT),
                 message.epoch,
                 message.height,
                 message.term,
@@ -548,8 +552,9 @@ def _read_message(kind: MessageKind, fields: Reader, decode_block: Callable[[byt
             return VoteRequest(read_claim(fields.any()), Signature(fields.data(64)))
         case MessageKind.GRANT:
             return Grant(read_claim(fields.any()), _read_index(fields), Signature(fields.data(64)))
-        case MessageKind.BEAT:
-            return Heartbeat(*_read_place(fields), fields.uint(BEAT_COUNTER_BITS), fields.flag())
+        case MessageKind.BEAT | MessageKind.RESTING_BEAT:
+            is_resting = kind is MessageKind.RESTING_BEAT
+            return Heartbeat(*_read_place(fields), fields.uint(BEAT_COUNTER_BITS), fields.flag(), is_resting)
         case MessageKind.STATUS:
             place = _read_place(fields)
             counter = fields.uint(BEAT_COUNTER_BITS)

@@ -24,6 +24,10 @@ class Timers:
         key = self._newest[kind] = TimerKey(kind, self._epoch, height, view, self.count)
         return SetTimer(key, delay_ms)
 
+    def is_running(self, kind: TimerKind) -> bool:
+        """Return whether a timer of a kind was set and has not ended."""
+        return kind in self._newest
+
     def end(self, key: TimerKey) -> bool:
         """Return whether a timer that ran out is the newest of its kind; once."""
         if self._newest.get(key.kind) != key:

@@ -41,6 +41,7 @@ class Cluster:
         nodes: validators of the first epoch.
         spare: nodes more that only follow at first.
         disks: nodes that have their folder on a file system of its own, by number.
+        timers: the setting of that name.
     """
 
     def __init__(
@@ -52,7 +53,9 @@ class Cluster:
         spare: int = 0,
         engine: EngineKind = EngineKind.RAFT,
         disks: Mapping[int, Disk] | None = None,
+        timers: str = "local",
     ) -> None:
+        self._timers = timers
         self.home = home
         self.count = nodes + spare
         self.net = Namespaces(self.count, seed)
@@ -333,6 +336,7 @@ class Cluster:
             config = load(home, environ={})
             peers = tuple(replace(peer, host=hosts[peer.operator]) for peer in config.peers)
             moved = replace(config, listen_host=hosts[node.name], peers=peers, log_format="text")
+            moved = replace(moved, timers=self._timers)
             (home / CONFIG_FILE).write_text(render(moved), encoding="utf-8")
 
     def _beside(self, at: int, what: str) -> Path:

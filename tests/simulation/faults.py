@@ -8,7 +8,7 @@ from enum import StrEnum
 from random import Random
 
 from protocol.chain.validators import EngineKind
-from protocol.consensus.timeouts import LOCAL, WAN, Timeouts
+from protocol.consensus.timeouts import LOCAL, REST_MS, WAN, Timeouts
 
 
 @dataclass(frozen=True, slots=True)
@@ -38,6 +38,8 @@ class Faults:
         with_links: nodes are told whose link is lost, rightly or not.
         clock_errors_ms: by how much the wall clock of each node is wrong, also in calm. If there are none,
             nodes do not compare their clocks.
+        idle: of a height, that nothing waits for it for a long time. If it is 0, nodes never rest.
+        older: nodes that know no resting heartbeats.
     """
 
     nodes: int
@@ -74,6 +76,8 @@ class Faults:
     rot: float = 0.0
     with_links: bool = False
     clock_errors_ms: tuple[int, ...] = ()
+    idle: float = 0.0
+    older: frozenset[int] = frozenset()
 
 
 class Plan(StrEnum):
@@ -85,6 +89,8 @@ class Plan(StrEnum):
     """Three nodes on Raft, four on BFT, three on Raft again, as often as there are seals."""
     CLOCKS = "clocks"
     """One of the three above, with wrong wall clocks."""
+    IDLE = "idle"
+    """One of the first three, with periods in which nothing waits for a block."""
     ALL = "all"
     """One of the others, drawn."""
 
@@ -92,7 +98,8 @@ class Plan(StrEnum):
 def draw_faults(seed: int, random: Random, nodes: int | None = None, plan: Plan = Plan.ALL) -> Faults:
     """Draw the world of a seed; the worlds of Raft do not depend on the others."""
     has_clocks = plan is Plan.CLOCKS or (plan is Plan.ALL and Random(f"time of {seed}").random() < 0.2)
-    if plan in (Plan.ALL, Plan.CLOCKS):
+    is_idle = plan is Plan.IDLE or (plan is Plan.ALL and Random(f"rest of {seed}").random() < 0.25)
+    if plan in (Plan.ALL, Plan.CLOCKS, Plan.IDLE):
         plan = Random(f"plan of {seed}").choice((Plan.RAFT, Plan.BFT, Plan.MIGRATE))
     match plan:
         case Plan.BFT:
@@ -103,9 +110,27 @@ def draw_faults(seed: int, random: Random, nodes: int | None = None, plan: Plan 
             faults = _with_rot(random, _draw(random, nodes or random.choice((3, 3, 3, 5, 5, 1, 2, 4))))
     faults = replace(faults, unwelcome=Random(f"wishes of {seed}").choice((0.0, 0.0, 0.1, 0.5)))
     faults = replace(faults, with_links=Random(f"sight of {seed}").random() < 0.5)
+    if is_idle:
+        faults = _with_idleness(Random(f"idleness of {seed}"), faults)
     if has_clocks:
         return _with_clocks(Random(f"clocks of {seed}"), faults)
     return _with_mute(Random(f"silence of {seed}"), faults)
+
+
+def _with_idleness(random: Random, faults: Faults) -> Faults:
+    """Stretch the storm and thin out its faults, so that they strike nodes at rest."""
+    return replace(
+        faults,
+        timeouts=replace(faults.timeouts, may_rest=True),
+        idle=random.choice((0.1, 0.5)),
+        older=frozenset({random.randrange(faults.nodes)}) if random.random() < 0.2 else frozenset(),
+        storm_ms=faults.storm_ms + 4 * REST_MS,
+        crash=faults.crash / 5,
+        pause=faults.pause / 5,
+        cut=faults.cut / 5,
+        cut_one_way=faults.cut_one_way / 5,
+        hand_over=faults.hand_over / 5,
+    )
 
 
 def _with_clocks(random: Random, faults: Faults) -> Faults:

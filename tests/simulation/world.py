@@ -7,6 +7,7 @@ storm in which faults happen, then calm in which every node must reach new heigh
 import heapq
 from collections import Counter
 from collections.abc import Callable, Iterable
+from dataclasses import replace
 from random import Random
 from typing import assert_never
 
@@ -37,6 +38,7 @@ from protocol.consensus.inputs import (
     Input,
     LinksLost,
     OwnKey,
+    PaceChanged,
     PriorityChanged,
     Received,
     Released,
@@ -48,6 +50,7 @@ from protocol.consensus.inputs import (
 from protocol.consensus.messages import (
     Decided,
     Grant,
+    Heartbeat,
     Message,
     Proposal,
     VoteRequest,
@@ -57,7 +60,7 @@ from protocol.consensus.messages import (
     height_of,
 )
 from protocol.consensus.safety import decode_safety
-from protocol.consensus.timeouts import TimerKey, TimerKind
+from protocol.consensus.timeouts import REST_MS, TimerKey, TimerKind
 from protocol.params import CLOCK_AHEAD_MS_MAX
 from protocol.types import Height, PublicKey
 from tests.simulation import ledger
@@ -110,6 +113,7 @@ class Node:
         "known",
         "log",
         "machine",
+        "pace",
         "paused_until",
         "signer",
         "sync_target",
@@ -132,6 +136,7 @@ class Node:
         self.is_held = False
         self.is_forgetful = False
         self.is_low_priority = False
+        self.pace: PaceChanged | None = None
         self.paused_until = 0
         self.timers: dict[TimerKind, TimerKey] = {}
         self.waits: dict[tuple[int, int], int] = {}
@@ -179,6 +184,8 @@ class World:
         self.faults = faults = faults or draw_faults(seed, self.random, nodes, plan)
         self.heights = heights
         self._links = Random(f"links of {seed}")
+        self._idleness = Random(f"idle heights of {seed}")
+        self.idle_until_ms: dict[int, int] = {}
         self.now_ms = 0
         self.steps = 0
         self.counts: Counter[str] = Counter()
@@ -362,7 +369,7 @@ class World:
                     return
                 node.build_wanted = effect
                 if self.is_calm or self.random.random() >= self.faults.never_build:
-                    delay_ms = self.random.randint(*self.faults.build_ms)
+                    delay_ms = self._idle_ms(effect.height) + self.random.randint(*self.faults.build_ms)
                     self._push(delay_ms, node, lambda: self._build(node, effect))
                 else:
                     self.counts["block not built"] += 1
@@ -455,7 +462,44 @@ class World:
     def _work_later(self, node: Node) -> None:
         """Let a node hear of a transaction."""
         if self.is_calm or self.random.random() >= self.faults.never_build:
-            self._push(self.random.randint(*self.faults.build_ms), node, WorkWaiting())
+            height, delay_ms = len(node.chain) + 1, self.random.randint(*self.faults.build_ms)
+            if idle_ms := self._idle_ms(height):
+                self._push(idle_ms + delay_ms, node, lambda: self._end_idleness(node, height))
+            else:
+                self._push(delay_ms, node, WorkWaiting())
+
+    # --- idle periods
+
+    def _idle_ms(self, height: int) -> int:
+        """Return how long it still takes until a transaction comes for a height."""
+        if height not in self.idle_until_ms:
+            is_idle = not self.is_calm and self._idleness.random() < self.faults.idle
+            self.counts["idle period"] += is_idle
+            self.idle_until_ms[height] = is_idle * (self.now_ms + self._idleness.randint(1, 3 * REST_MS))
+        return max(self.idle_until_ms[height] - self.now_ms, 0)
+
+    def _end_idleness(self, node: Node, height: int) -> None:
+        if node.is_up and len(node.chain) + 1 == height:
+            self.step(node, WorkWaiting())
+
+    def _tell_pace(self, node: Node) -> None:
+        """Tell a node of its links when they have changed. In some worlds it never notices a loss."""
+        faults = self.faults
+        linked = {
+            index: self.plan.records[epoch].validators[place].node_key
+            for epoch, indices in enumerate(self._nodes_of)
+            for place, index in enumerate(indices)
+            if self.nodes[index].signer is not node.signer
+            and (
+                not faults.with_links
+                or (self.nodes[index].is_up and not self.network.is_cut(node.index, index))
+            )
+        }
+        older = frozenset(key for index, key in linked.items() if index in faults.older)
+        timeouts = replace(faults.timeouts, may_rest=node.index not in faults.older)
+        if (pace := PaceChanged(timeouts, frozenset(linked.values()) - older, older)) != node.pace:
+            node.pace = pace
+            self.step(node, pace)
 
     # --- wall clocks
 
@@ -560,6 +604,9 @@ class World:
         if self._is_verified:
             parcel.verify(record, node.signer.verify)
         message, waited_ms = parcel.message, 0
+        if type(message) is Heartbeat and message.is_resting:
+            self.counts["resting heartbeat"] += 1
+            assert node.index not in self.faults.older, "an older release got a resting heartbeat"
         if isinstance(message, Proposal):
             waited_ms = self.now_ms - node.waits.get((message.height, message.view), self.now_ms)
         self.step(node, Received(sender, message, record.number, waited_ms))
@@ -598,6 +645,8 @@ class World:
             self._sync(node)
         if node.is_up and self.faults.with_links:
             self._tell_links(node)
+        if node.is_up and self.faults.idle:
+            self._tell_pace(node)
         if node.is_up:
             self._tell_priority(node)
         self._poll_later(node)
@@ -681,7 +730,7 @@ class World:
     def _restart(self, node: Node) -> None:
         if node.is_up:
             return
-        node.is_up, node.is_low_priority = True, False
+        node.is_up, node.is_low_priority, node.pace = True, False, None
         node.machine = self._make_machine(node.signer, node.chain)
         safety = node.disk.safety
         if safety is not None and self.faults.with_codec:
@@ -694,6 +743,7 @@ class World:
 
     def _calm_down(self) -> None:
         self.is_calm = True
+        self.idle_until_ms.clear()
         self.network.heal_all()
         self.oracle.on_calm(max((node.machine.term for node in self.nodes), default=0))
         for node in self.nodes:

@@ -112,6 +112,10 @@ READINESS_NOT_RENEWED: Final = _(
 )
 STILL_CATCHING_UP: Final = _("it is still catching up")
 STRANDED: Final = _("no peer has block {height:,}, which this node needs next: run `coopd rejoin`")
+VALIDATOR_UNLINKED: Final = _(
+    "no connection to the validator {name} for {minutes:,} minutes: if its node is running, one of the two "
+    "nodes needs an open port, or both need a VPN"
+)
 VALIDATOR_UNSEEN: Final = _("waiting for {name} (not seen yet)")
 VERSION_ABSENT: Final = _(
     "contract {contract} runs version {version} from block {first_height:,} onwards, and this node does not "

@@ -239,6 +239,10 @@ class Bodies:
             if len(self._bodies) > BODIES_MAX:
                 self._bodies.popitem(last=False)
 
+    def has_answered(self, peer: PeerId, block_id: BlockId) -> bool:
+        """Return whether a peer was sent transactions of a block."""
+        return block_id in self._bodies and peer in self._bodies[block_id].sent
+
     def answer(self, peer: PeerId, ask: GetTxs) -> Txs | None:
         """Answer a question; None when the block is not here or this peer had enough of it.
 

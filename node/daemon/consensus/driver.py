@@ -24,7 +24,7 @@ from node.daemon.consensus.compact_blocks import list_leaves
 from node.daemon.consensus.consensus_keys import Keychain
 from node.daemon.consensus.evidence_pool import EvidencePool
 from node.daemon.consensus.inbox import Inbox
-from node.daemon.consensus.peer_messages import PeerMessages
+from node.daemon.consensus.peer_messages import Network, PeerMessages
 from node.daemon.consensus.signer import Signer
 from node.daemon.mempool.fairness import Fairness
 from node.daemon.mempool.fault_screen import FaultScreen
@@ -61,6 +61,7 @@ from protocol.consensus.inputs import (
     Input,
     LinksLost,
     OwnKey,
+    PaceChanged,
     PriorityChanged,
     Received,
     TimerFired,
@@ -70,7 +71,9 @@ from protocol.consensus.inputs import (
 from protocol.consensus.messages import (
     Decided,
     Message,
+    PolkaShown,
     Proposal,
+    VoteBundle,
     attach_signature,
     compute_sign_digest,
     encode_decided,
@@ -116,13 +119,8 @@ _FOR_THE_SLOW: Final = (
 )
 """Timers at whose end a leader or its block is given up."""
 
-
-class Network(Protocol):
-    """What the driver asks of the network."""
-
-    def send(self, peer: PeerId, channel: Channel, data: bytes) -> bool:
-        """Queue one frame for one peer."""
-        ...
+_REPEATS: Final = (Proposal, PolkaShown, VoteBundle)
+"""Sent to a single validator, these repeat what it seems to lack. It asks again if it still does."""
 
 
 class Listener(Protocol):
@@ -287,6 +285,8 @@ class Driver:
                     self._timeouts.on_work(self._busy_since)
                 elif isinstance(event, BlockCommitted):
                     self._timeouts.on_block(self._busy_since)
+                elif isinstance(event, PaceChanged) and event.timeouts != self._machine.timeouts:
+                    self._timeouts = AdaptiveTimeouts(event.timeouts)
                 self.trace.append(_without_bodies(event))
                 for effect in self._machine.step(event):
                     await self._perform(effect, nursery)
@@ -354,7 +354,8 @@ class Driver:
                 data = safety.encode()
                 await self._write("persist", lambda: self._store.save_safety(data))
             case Send(validator, message):
-                await self._say(message, (validator,))
+                if not (isinstance(message, _REPEATS) and self._is_backed_up(validator)):
+                    await self._say(message, (validator,))
             case Broadcast(message):
                 await self._say(message, None)
             case SetTimer(key, delay_ms):
@@ -430,6 +431,9 @@ class Driver:
             for index in found:
                 self._send(record, index, data)
         return found
+
+    def _is_backed_up(self, validator: int) -> bool:
+        return self._network.is_backed_up(PeerId(self._machine.record.validators[validator].node_key))
 
     def _send(self, record: EpochRecord, index: int, data: bytes) -> None:
         channel = Channel.VOTE if len(data) <= VOTE_CHANNEL_BYTES_MAX else Channel.BULK
@@ -589,15 +593,15 @@ class Driver:
         self.evidence.settle(block.evidence)
 
     def _serve_decided(self, validator: int, height: Height) -> None:
-        """Send a decided block, unless it is too fresh or this validator has had its share of our time; then
-        it asks again."""
+        """Send a decided block, unless it is too fresh, may be on its way, or this validator has had its
+        share of our time; then it asks again."""
         began = trio.current_time()
         if height == self._executor.head.height and began < self._head_since + FRESH_SECONDS:
             return
         record = self._machine.record
         if validator >= len(record.validators) or began < self._serve_after.get(validator, 0.0):
             return
-        served = self._store.served_block(height)
+        served = None if self._is_backed_up(validator) else self._store.served_block(height)
         if served is None:
             return
         self._send(record, validator, frame(FrameKind.CONSENSUS, encode_decided(*served)))

@@ -5,7 +5,7 @@ proposal has all its transactions. Frames of the next epoch wait until this node
 """
 
 from collections.abc import Callable
-from typing import Final
+from typing import Final, Protocol
 
 import trio
 
@@ -13,7 +13,7 @@ from node.common.log import get_logger
 from node.daemon.consensus.compact_blocks import Ask, BlockAssembler, Bodies, Deliver
 from node.daemon.consensus.inbox import Inbox
 from node.daemon.consensus.next_epoch_frames import NextEpochFrames, Read
-from node.daemon.mempool.fairness import Fairness, Network
+from node.daemon.mempool.fairness import Fairness
 from node.daemon.mempool.intake import Intake
 from node.daemon.net.transport import Channel, PeerId
 from node.daemon.net.wire import decode_get_txs, decode_outline, decode_txs, encode_get_txs, encode_txs
@@ -37,6 +37,18 @@ from protocol.types import Hash32, Height
 
 GATHER_SECONDS: Final = 0.05
 """How often proposals that lack transactions are looked at."""
+
+
+class Network(Protocol):
+    """What consensus asks of the network."""
+
+    def send(self, peer: PeerId, channel: Channel, data: bytes) -> bool:
+        """Queue one frame for one peer."""
+        ...
+
+    def is_backed_up(self, peer: PeerId) -> bool:
+        """Return whether the link to a peer still holds earlier frames."""
+        ...
 
 
 class PeerMessages:
@@ -120,7 +132,10 @@ class PeerMessages:
             Rejected: it does not decode, or asks for what cannot be; the peer is at fault.
         """
         self._check_sender(peer)
-        answer = self.bodies.answer(peer, decode_get_txs(payload))
+        ask = decode_get_txs(payload)
+        if self.bodies.has_answered(peer, ask.block_id) and self._network.is_backed_up(peer):
+            return
+        answer = self.bodies.answer(peer, ask)
         if answer is not None:
             self._network.send(peer, Channel.BULK, encode_txs(answer))
 

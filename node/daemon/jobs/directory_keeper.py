@@ -44,6 +44,8 @@ HAND_OVER_MS: Final = 30 * SECONDS_PER_DAY * 1_000
 """By the time of blocks, a node that has lost the role waits so long for a successor."""
 LOOK_SECONDS: Final = 1.0
 ANNOUNCE_SECONDS: Final = 10.0
+REMINDER_SECONDS: Final = 300.0
+"""Once every fellow has said what it lacks, an unchanged count is announced so much later."""
 RETRY_SECONDS_MAX: Final = 300.0
 """Items that no node has are asked for again after twice the time, up to this."""
 TIDY_SECONDS: Final = 600
@@ -271,7 +273,9 @@ class DirectoryKeeper:
         if self._replica.take_news():
             self._hurry()
         before, self._missing = self._missing, self._replica.missing_count
-        if self._missing != before or trio.current_time() >= self._announce_at:
+        is_known = all(peer in self.peers.missing for peer in self.peers.list_fellows())
+        due_at = self._announce_at + (REMINDER_SECONDS if is_known else 0)
+        if self._missing != before or trio.current_time() >= due_at:
             self.peers.announce(self._missing)
             self._announce_at = trio.current_time() + ANNOUNCE_SECONDS
 

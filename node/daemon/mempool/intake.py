@@ -65,6 +65,10 @@ class Broadcast(Protocol):
         """Queue one frame for every validator; return how many took it."""
         ...
 
+    def repeat(self, batches: Sequence[bytes]) -> None:
+        """Queue frames again for the validators whose links have drained."""
+        ...
+
 
 @dataclass(slots=True)
 class _Own:
@@ -330,28 +334,35 @@ class Intake:
         return None
 
     def _repeat_waiting(self) -> None:
-        """Queue again what members gave here and no block has taken yet."""
-        now = trio.current_time()
+        """Send again what members gave here and no block has taken yet."""
+        now, again = trio.current_time(), []
         for tx_id, own in list(self._own.items()):
             if self._mempool.get(tx_id) is None:
                 del self._own[tx_id]
             elif now >= own.due:
                 own.pause = min(2 * own.pause, REPEAT_SECONDS_MAX)
                 own.due = now + own.pause
-                self._outbox.append(own.raw)
+                again.append(own.raw)
+        if again:
+            self._network.repeat(list(_encode_batches(again)))
 
     def _flush(self) -> None:
-        batch: list[bytes] = []
-        size = 0
-        for raw in self._outbox:
-            batch.append(raw)
-            size += len(raw)
-            if size >= BATCH_FLUSH_BYTES or len(batch) >= BATCH_TXS_MAX:
-                self._network.broadcast(Channel.BULK, encode_batch(batch))
-                batch, size = [], 0
-        if batch:
-            self._network.broadcast(Channel.BULK, encode_batch(batch))
+        for data in _encode_batches(self._outbox):
+            self._network.broadcast(Channel.BULK, data)
         self._outbox.clear()
+
+
+def _encode_batches(raws: Sequence[bytes]) -> Iterator[bytes]:
+    batch: list[bytes] = []
+    size = 0
+    for raw in raws:
+        batch.append(raw)
+        size += len(raw)
+        if size >= BATCH_FLUSH_BYTES or len(batch) >= BATCH_TXS_MAX:
+            yield encode_batch(batch)
+            batch, size = [], 0
+    if batch:
+        yield encode_batch(batch)
 
 
 def _split(raws: Sequence[bytes]) -> Iterator[Sequence[bytes]]:

@@ -157,6 +157,14 @@ groups:
           summary: "{{ $labels.instance }} and another node run versions that do not understand each other"
           do: "coopd status names the node: the older one of the two upgrades"
 
+      - alert: CoopdValidatorUnreachable
+        expr: coopd_warnings{kind="validator_unreachable"} > 0
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has long had no connection to another validator"
+          do: "coopd status names it: if its node is running, open a port or set up a VPN"
+
       - alert: CoopdReadinessMissing
         expr: coopd_warnings{kind="readiness_missing"} > 0
         for: 1h

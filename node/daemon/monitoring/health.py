@@ -30,11 +30,13 @@ from node.common.i18n.daemon_texts import (
     ONLY_KEY_UNRECORDED,
     STATE_TREE_FILLING,
     STRANDED,
+    VALIDATOR_UNLINKED,
     VALIDATOR_UNSEEN,
 )
 from node.common.service_health import list_connector_warnings, list_notifier_warnings
 from node.daemon.monitoring.clock_warnings import find_clock_warnings
 from node.daemon.monitoring.parts import Parts
+from node.daemon.net.links import LONG_UNLINKED_S
 from node.daemon.net.transport import PeerId
 from node.store.backup.last_backup import load_last_backup
 from node.store.environment import DISK_FREE_BYTES_MIN, DISK_FREE_BYTES_WARNED, free_disk_bytes
@@ -66,6 +68,7 @@ KINDS: Final = {
     "database_filling": True,
     "state_tree_filling": True,
     "peer_incompatible": True,
+    "validator_unreachable": True,
     "not_prepared": True,
     "readiness_missing": True,
     "restart_unknown": True,
@@ -97,6 +100,7 @@ def find_warnings(parts: Parts) -> list[Warned]:
     found += _find_old_head(parts) if is_ready(found) else []
     found += _find_growth(parts)
     found += [Warned("peer_incompatible", text) for text in _find_incompatible(parts)]
+    found += [Warned("validator_unreachable", text) for text in _find_unreachable(parts)]
     found += [Warned("restart_unknown", parts.restart.warning)] if parts.restart.warning else []
     found += [Warned("not_prepared", text) for text in parts.upcoming.warnings]
     found += [Warned("readiness_missing", text) for text in parts.readiness.warnings]
@@ -237,6 +241,18 @@ def _find_incompatible(parts: Parts) -> list[str]:
     names |= {PeerId(one.node_key): one.operator for one in parts.driver.machine.record.validators}
     return [
         NO_LINK(names=names.get(peer) or peer.hex(), why=why) for peer, why in parts.links.refused.items()
+    ]
+
+
+def _find_unreachable(parts: Parts) -> list[str]:
+    """Name the validators to which this one has long had no link, for no reason that it knows."""
+    if not is_named_validator(parts):
+        return []
+    return [
+        VALIDATOR_UNLINKED(name=one.operator, minutes=int(seconds) // 60)
+        for one in parts.driver.machine.record.validators
+        if PeerId(one.node_key) not in parts.links.refused
+        and (seconds := parts.links.measure_unlinked_s(PeerId(one.node_key))) >= LONG_UNLINKED_S
     ]
 
 

@@ -3,6 +3,7 @@
 The session is a port that `host.py` implements; the protocol is in `mux.py`.
 """
 
+import math
 import time
 from dataclasses import dataclass
 from typing import Protocol
@@ -21,6 +22,9 @@ OUTPUT_BYTES = 256 << 10
 BYTE_S = 3e-9
 STREAM_S = 0.002
 """What a byte that is received, and a stream that the peer opens, cost outside the muxer."""
+
+ROUND_TRIP_S = 600.0
+"""A connection that needs no ping as a sign of life gets one in this time, to measure the round trip."""
 
 FAREWELL_S = 0.2
 """How long a closing side tries to deliver its GoAway."""
@@ -47,6 +51,10 @@ class Session(Protocol):
         """Wait for some bytes; b"" when the peer has closed."""
         ...
 
+    def measure_backlog_bytes(self) -> int:
+        """Count the bytes that were given to `send` and that the peer's machine has not acknowledged."""
+        ...
+
     def abort(self) -> None:
         """Close the socket at once."""
         ...
@@ -58,10 +66,15 @@ class Keepalive:
 
     *Rule*: the silence is short, because TCP repeats ever more rarely what a cut wire has lost: after a cut
     of 10 s it may be silent for 10 s more, while a new connection is there at once.
+
+    Args:
+        interval_s: how often the connection is looked at.
+        quiet_s: a ping leaves only when nothing was sent for so long, since any bytes are a sign of life.
     """
 
     interval_s: float = 1.0
     silence_s: float = 3.0
+    quiet_s: float = 0.0
 
 
 class ConnectionLost(Exception):
@@ -159,6 +172,7 @@ class Connection:
         "_output",
         "_ping_sent_at",
         "_ping_value",
+        "_quiet_s",
         "_scope",
         "_session",
         "_share",
@@ -184,9 +198,10 @@ class Connection:
         self._mux.on_pong = self._on_pong
         self._scope: trio.CancelScope | None = None
         self._silent_s = 0.0
+        self._quiet_s = 0.0
         self._share = Share()
         self._ping_value = 0
-        self._ping_sent_at = 0.0
+        self._ping_sent_at = -math.inf
         self.started = trio.Event()
         self.closed = trio.Event()
         self.reason = ""
@@ -209,6 +224,14 @@ class Connection:
     def held_bytes(self) -> int:
         """Count received bytes that are still unread."""
         return self._mux.held_bytes
+
+    def measure_backlog_bytes(self) -> int:
+        """Count the bytes that were written to any stream and have not reached the peer's machine."""
+        if self.closed.is_set():
+            return 0
+        return (
+            sum(stream.queued_bytes for stream in self._mux.streams) + self._session.measure_backlog_bytes()
+        )
 
     def open_stream(self) -> Pipe:
         """Open a stream.
@@ -306,6 +329,7 @@ class Connection:
             data = mux.take_output(OUTPUT_BYTES)
             if data:
                 self.sent_bytes += len(data)
+                self._quiet_s = 0.0
                 await session.send(data)
             else:
                 self._idle.unpark_all()
@@ -314,10 +338,13 @@ class Connection:
     async def _watch(self) -> None:
         keepalive = self.keepalive
         while True:
-            self._ping_value = self._ping_value + 1 & 0xFFFF_FFFF
-            self._ping_sent_at = trio.current_time()
-            self._mux.ping(self._ping_value)
+            now = trio.current_time()
+            if self._quiet_s >= keepalive.quiet_s or now >= self._ping_sent_at + ROUND_TRIP_S:
+                self._ping_value = self._ping_value + 1 & 0xFFFF_FFFF
+                self._ping_sent_at = now
+                self._mux.ping(self._ping_value)
             await trio.sleep(keepalive.interval_s)
+            self._quiet_s += keepalive.interval_s
             self._silent_s += keepalive.interval_s
             if self._silent_s > keepalive.silence_s:
                 raise ConnectionLost(f"the peer was silent for {keepalive.silence_s:g} s")

@@ -61,7 +61,8 @@ class Hello:
 OURS: Final = Hello(1, 5, VERSION, find_commit())
 """What this program speaks. Version 2 adds the frames `JOURNAL`, 3 `FAULTED`, and 4 `DIRECTORY`.
 
-Version 5 adds the hand-over of the directory, and the frames `BALLOTS` and `CLOCK`.
+Version 5 adds the hand-over of the directory, the frames `BALLOTS` and `CLOCK`, resting heartbeats, and
+heights that are announced without a question.
 """
 
 UNSPOKEN: Final = Hello(1, 1, "")

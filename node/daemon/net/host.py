@@ -14,9 +14,12 @@ Rules:
        has opened, whichever of the two each saw first.
 """
 
+import fcntl
 import ipaddress
 import logging
 import os
+import sys
+import termios
 from collections.abc import Awaitable, Callable, Sequence
 from typing import Any, Protocol, cast
 
@@ -164,6 +167,7 @@ class _Session(BaseSession):
         self._raw = cast(RawConnection, records.read_writer.read_write_closer)
         self._socket = cast(TrioTCPStream, self._raw.stream).stream
         self._plain = b""
+        self._unwritten = memoryview(b"")
         self.peer = peer
 
     @property
@@ -175,10 +179,10 @@ class _Session(BaseSession):
             await checkpoint()
         else:
             await checkpoint_if_cancelled()
-        left = memoryview(self._sealer.seal(plain))
-        while left:
+        self._unwritten = memoryview(self._sealer.seal(plain))
+        while self._unwritten:
             try:
-                left = left[os.write(self._descriptor, left) :]
+                self._unwritten = self._unwritten[os.write(self._descriptor, self._unwritten) :]
             except BlockingIOError:
                 await wait_writable(self._descriptor)
             except OSError as error:
@@ -206,6 +210,10 @@ class _Session(BaseSession):
         if descriptor < 0:
             raise trio.ClosedResourceError("the connection was closed")
         return descriptor
+
+    def measure_backlog_bytes(self) -> int:
+        in_kernel = fcntl.ioctl(self._descriptor, termios.TIOCOUTQ, bytes(4))
+        return len(self._unwritten) + int.from_bytes(in_kernel, sys.byteorder)
 
     def abort(self) -> None:
         self._socket.socket.close()
@@ -370,12 +378,12 @@ class _Muxers(MuxerMultistream):
 
     def __init__(self, keepalive: Keepalive, limits: MuxLimits) -> None:
         super().__init__({TProtocol(YAMUX_ID): _MuxedConn}, NEGOTIATION_S)
-        self._keepalive = keepalive
+        self.keepalive = keepalive
         self._limits = limits
 
     async def new_conn(self, conn: ISecureConn, peer_id: ID) -> IMuxedConn:
         protocol, _ = await self._selector.select(conn, conn.is_initiator, self.negotiate_timeout)
-        muxed = _MuxedConn(cast(_Session, conn), peer_id, self._keepalive, self._limits)
+        muxed = _MuxedConn(cast(_Session, conn), peer_id, self.keepalive, self._limits)
         return self._annotate_connection(muxed, conn, protocol)
 
 
@@ -519,7 +527,7 @@ class Host:
         """Faults of peers that a handler did not expect."""
         libp2p_id = encode_libp2p_id(self.me)
         upgrader = TransportUpgrader({NOISE_ID: _GatedNoise(keys, allow)}, {})
-        upgrader.muxer_multistream = _Muxers(keepalive or Keepalive(), limits or MuxLimits())
+        upgrader.muxer_multistream = self._muxers = _Muxers(keepalive or Keepalive(), limits or MuxLimits())
         peers = PeerStore()
         peers.add_key_pair(libp2p_id, keys)
         self._swarm = _Swarm(
@@ -553,6 +561,10 @@ class Host:
     def connections(self) -> tuple[Connection, ...]:
         """List the live connections."""
         return tuple(muxed.connection for muxed in self._swarm.muxed_conns())
+
+    def set_keepalive(self, keepalive: Keepalive) -> None:
+        """Watch the connections that are made from now on in another way."""
+        self._muxers.keepalive = keepalive
 
     def find_connection(self, peer: PeerId) -> Connection | None:
         """Return the live connection of a peer, whichever side has dialled."""

@@ -72,6 +72,9 @@ TURN_S = 0.002
 """Other tasks run after so many frames, or so much work on them. With one frame for each turn of a busy loop,
 a leader's beats would wait until it is taken for dead."""
 
+PACKET_BYTES = 1_400
+"""So much may be on its way on a link that has drained: heartbeats and votes nearly always are."""
+
 READ_BYTES = 256 << 10
 LANES_S = 10.0
 """From the first lane of a connection to the second."""
@@ -262,6 +265,14 @@ class Links:
             return 0
         lane = link.lanes[Channel.BULK]
         return lane.streamed_bytes + (0 if lane.pipe is None else lane.pipe.streamed_bytes)
+
+    def is_backed_up(self, peer: PeerId) -> bool:
+        """Return whether more than a packet is on its way to a peer, here or in the kernel."""
+        link = self._links.get(peer)
+        if link is None:
+            return False
+        queued_bytes = sum(lane.queued_bytes for lane in link.lanes.values())
+        return queued_bytes + link.connection.measure_backlog_bytes() > PACKET_BYTES
 
     async def receive(self) -> Received:
         """Wait for the next frame or event; votes and events go before bulk."""

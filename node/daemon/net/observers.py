@@ -4,7 +4,7 @@ Validators never depend on gossip, and without observers it is not even started.
 checked as if a stranger had sent it.
 """
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 
 import trio
 
@@ -57,6 +57,17 @@ class BatchBroadcast:
         if self._is_observed:
             self._gossip.publish(self._topic, data)
         return self._network.broadcast(channel, data)
+
+    def repeat(self, batches: Sequence[bytes]) -> None:
+        """Send batches again, but not over a link that may still hold their first copies."""
+        peers = self._network.peers()
+        drained = [peer for peer in peers if not self._network.is_backed_up(peer)]
+        for data in batches:
+            if len(drained) == len(peers):
+                self.broadcast(Channel.BULK, data)
+            else:
+                for peer in drained:
+                    self._network.send(peer, Channel.BULK, data)
 
     async def run(self) -> None:
         """Take in what others publish, while somebody observes; for ever. The links must be running."""

@@ -43,6 +43,10 @@ class PartitionableTransport:
         """Count what has moved on the link below."""
         return self._inner.count_streamed_bytes(peer)
 
+    def is_backed_up(self, peer: PeerId) -> bool:
+        """Return whether the link to a peer still holds earlier frames."""
+        return self._inner.is_backed_up(peer)
+
     async def receive(self) -> Received:
         """Wait for the next frame or event that does not cross a cut."""
         while True:

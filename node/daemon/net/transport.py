@@ -111,6 +111,10 @@ class Transport(Protocol):
         """Count the bulk bytes that have moved to or from a peer while more of them were to follow."""
         ...
 
+    def is_backed_up(self, peer: PeerId) -> bool:
+        """Return whether the link still holds earlier frames. They will arrive, so none is to be repeated."""
+        ...
+
     async def receive(self) -> Received:
         """Wait for the next frame or event; votes and events go before bulk."""
         ...

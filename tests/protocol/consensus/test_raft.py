@@ -199,9 +199,8 @@ def test_one_vote_a_term_over_a_crash() -> None:
     stage = Stage(3)
     stage.time_out(1)
     stage.fire(2)
-    stage.deliver(1, 2)
-    stage.deliver(2, 1)
-    stage.deliver(1, 2)
+    stage.deliver(2, 1, VoteRequest)
+    stage.deliver(1, 2, Grant)
     assert stage.nodes[2].term == 1
     stage.crash(2)
     stage.restart(2)

@@ -60,6 +60,7 @@ REASONS: dict[str, dict[str, str]] = {
     "CoopdDatabaseFilling": {"coopd_warnings{kind='database_filling'}": "1"},
     "CoopdStateTreeFilling": {"coopd_warnings{kind='state_tree_filling'}": "1"},
     "CoopdDataDamaged": {"coopd_warnings{kind='data_damaged'}": "2"},
+    "CoopdValidatorUnreachable": {"coopd_warnings{kind='validator_unreachable'}": "1"},
     "CoopdPeerIncompatible": {"coopd_warnings{kind='peer_incompatible'}": "1"},
     "CoopdReadinessMissing": {"coopd_warnings{kind='readiness_missing'}": "1"},
     "CoopdNotPrepared": {"coopd_warnings{kind='not_prepared'}": "1"},

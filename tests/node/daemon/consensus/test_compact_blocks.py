@@ -311,6 +311,9 @@ class Frames:
         self.frames.append(data)
         return True
 
+    def is_backed_up(self, peer: PeerId) -> bool:
+        return False
+
 
 def compact_ack(stage, block: Block) -> bytes:  # type: ignore[no-untyped-def]
 

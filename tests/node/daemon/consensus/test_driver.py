@@ -97,12 +97,16 @@ class Stage:
     sent: list[tuple[PeerId, Message]] = field(default_factory=list)
     safety_when_sent: list[bytes | None] = field(default_factory=list)
     committed: list[Height] = field(default_factory=list)
+    backed_up: set[PeerId] = field(default_factory=set)
 
     def send(self, peer: PeerId, channel: Channel, data: bytes) -> bool:
         message = decode_message(split(data)[1], self.driver.decode_block)
         self.sent.append((peer, message))
         self.safety_when_sent.append(self.chain.store.load_safety())
         return True
+
+    def is_backed_up(self, peer: PeerId) -> bool:
+        return peer in self.backed_up
 
     def peer(self, index: int) -> PeerId:
         return PeerId(self.chain.executor.record.validators[index].node_key)

@@ -132,6 +132,18 @@ def test_a_node_that_replays_old_blocks_neither_wipes_nor_serves(tmp_path):
     run(tmp_path, story)
 
 
+def test_an_unchanged_count_is_announced_often_only_until_the_fellow_has_spoken(tmp_path):
+    async def story(node):
+        node.commit([ME, FELLOW])
+        await trio.sleep(95)
+        assert len(node.list_sent(Kind.MISSING)) == 10
+        node.keeper.peers.on_frame(FELLOW.public_key, codec.encode((int(Kind.MISSING), 0, 0, ())))
+        await trio.sleep(600)
+        assert len(node.list_sent(Kind.MISSING)) == 12
+
+    run(tmp_path, story)
+
+
 def test_only_a_holder_of_the_office_is_answered_and_only_until_it_ends(tmp_path):
     async def story(node):
         node.commit([ME, FELLOW])

@@ -37,6 +37,10 @@ class Wire:
         self.batches.append(decode_batch(split(data)[1]))
         return 2
 
+    def repeat(self, batches: list[bytes]) -> None:
+        for data in batches:
+            self.broadcast(Channel.BULK, data)
+
     def sent(self) -> list[bytes]:
         return [raw for batch in self.batches for raw in batch]
 

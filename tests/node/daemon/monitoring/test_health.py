@@ -251,3 +251,19 @@ async def test_a_full_disk_is_seen_before_the_next_block(
             seen = Seen(net, 0)
             assert (seen.kinds, seen.is_ready) == (kinds, is_ready)
             assert seen.samples["disk_free_bytes",] == free
+
+
+async def test_a_validator_names_another_to_which_it_has_long_had_no_link(tmp_path: Path) -> None:
+    async with cluster(tmp_path) as net:
+        await net.until(lambda: len(net.nodes[0].links.peers()) == 2)
+        links, lost = net.nodes[0].links, net.nodes[2].links.me
+        await net.kill(2)
+        await net.until(lambda: lost not in links.peers() and Seen(net, 0).is_ready)
+        assert "validator_unreachable" not in Seen(net, 0).kinds
+        links._unlinked_since[lost] -= 3_600
+        await net.until(lambda: Seen(net, 0).is_ready)
+        seen = Seen(net, 0)
+        assert "validator_unreachable" in seen.kinds and seen.text.count("no connection to") == 1
+        assert "no connection to the validator n2 for 6" in seen.text
+        await net.start(2)
+        await net.until(lambda: "validator_unreachable" not in Seen(net, 0).kinds)

@@ -171,6 +171,10 @@ class SimTransport:
         """Frames arrive whole here."""
         return 0
 
+    def is_backed_up(self, peer: PeerId) -> bool:
+        """Return False: these links take any amount at once."""
+        return False
+
     async def receive(self) -> Received:
         """Wait for the next frame or event."""
         if self._inbox:

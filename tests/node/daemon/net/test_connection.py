@@ -7,6 +7,7 @@ import pytest
 import trio
 from trio.testing import MockClock, lockstep_stream_pair, memory_stream_pair, wait_all_tasks_blocked
 
+from node.daemon.app import WAN_KEEPALIVE
 from node.daemon.net.connection import STREAM_S, Connection, ConnectionLost, Keepalive, Pipe
 from node.daemon.net.mux import HEADER, Flag, Kind, MuxLimits, StreamClosed, StreamReset
 from node.daemon.net.peer_scheduler import BURST_SECONDS
@@ -30,6 +31,9 @@ class PlainSession:
     async def receive(self) -> bytes:
         return bytes(await self.stream.receive_some())
 
+    def measure_backlog_bytes(self) -> int:
+        return 0
+
     def abort(self) -> None:
         self.stream.send_stream.close()  # type: ignore[attr-defined]
         self.stream.receive_stream.close()  # type: ignore[attr-defined]
@@ -42,13 +46,13 @@ def clock() -> MockClock:
 
 @asynccontextmanager
 async def connected(
-    limits: MuxLimits | None = None, *, lockstep: bool = False
+    limits: MuxLimits | None = None, *, lockstep: bool = False, keepalive: Keepalive | None = None
 ) -> AsyncIterator[tuple[Connection, Connection]]:
     """Connect two; in lockstep a send waits until the other side has received every byte."""
     end_one, end_two = lockstep_stream_pair() if lockstep else memory_stream_pair()
-    limits = limits or MuxLimits()
-    one = Connection(PlainSession(end_one, True), Keepalive(), limits)
-    two = Connection(PlainSession(end_two, False), Keepalive(), limits)
+    limits, keepalive = limits or MuxLimits(), keepalive or Keepalive()
+    one = Connection(PlainSession(end_one, True), keepalive, limits)
+    two = Connection(PlainSession(end_two, False), keepalive, limits)
     async with trio.open_nursery() as nursery:
         nursery.start_soon(one.run)
         nursery.start_soon(two.run)
@@ -121,6 +125,20 @@ async def test_a_peer_that_answers_pings_stays(clock: MockClock) -> None:
         await trio.sleep(300)
         assert not one.closed.is_set() and not two.closed.is_set()
         assert one.rtt_s == 0.0
+
+
+@pytest.mark.parametrize(("has_messages", "pings_max"), [(False, 2 * 20), (True, 2)])
+async def test_a_link_between_towns_is_pinged_rarely_and_not_while_it_carries_messages(
+    clock: MockClock, has_messages: bool, pings_max: int
+) -> None:
+    async with connected(keepalive=WAN_KEEPALIVE) as (one, two):
+        pipes = [one.open_stream(), await two.accept_stream()]
+        for _ in range(20):
+            await trio.sleep(15)
+            for pipe in pipes if has_messages else ():
+                await pipe.write(b"status")
+        assert not one.closed.is_set() and not two.closed.is_set()
+        assert one._ping_value + two._ping_value <= pings_max
 
 
 async def test_garbage_ends_the_connection_with_a_protocol_error(clock: MockClock) -> None:

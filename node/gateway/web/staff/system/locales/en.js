@@ -68,6 +68,7 @@ export const TEXTS = {
   'system.kind.disk_filling': 'This server’s disk is filling up.\nIts operator should free space soon.',
   'system.kind.database_filling': 'The database is nearing its size limit.\nThe operator should raise the limit.',
   'system.kind.state_tree_filling': 'The ledger is nearing its capacity.\nThe operators should plan to enlarge it.',
+  'system.kind.validator_unreachable': 'A server cannot reach another one.\nTell the operators of both.',
   'system.kind.peer_incompatible': 'A server runs an incompatible version.\nIts operator must upgrade it.',
   'system.kind.not_prepared': 'This server is not ready for a coming change.\nIts operator must prepare it in time.',
   'system.kind.readiness_missing':

@@ -63,6 +63,7 @@ export const TEXTS = {
   'system.kind.disk_filling': '本服务器的磁盘快满了。\n请运营方尽快清理。',
   'system.kind.database_filling': '数据库接近容量上限。\n请运营方调高上限。',
   'system.kind.state_tree_filling': '账本接近容量上限。\n请运营方安排扩容。',
+  'system.kind.validator_unreachable': '有两台服务器连不上。\n请通知双方的运营方。',
   'system.kind.peer_incompatible': '有服务器的版本不兼容。\n请它的运营方升级。',
   'system.kind.not_prepared': '本服务器尚未为即将生效的变更做好准备。\n请运营方及时处理。',
   'system.kind.readiness_missing': '有服务器尚未声明已为变更做好准备。\n变更须等它的运营方处理。',

@@ -36,8 +36,8 @@ Differences from the paper:
 
 `engine.py` handles other epochs, later heights and block sync.
 
-*Source*: docs/internals/consensus.md#bft, #durable-state, #timers; Buchman, Kwon, Milosevic, The latest
-gossip on BFT consensus, 2018.
+*Source*: docs/internals/consensus.md#bft, #durable-state, #timers, #q4; Buchman, Kwon, Milosevic, The
+latest gossip on BFT consensus, 2018.
 """
 
 from typing import Final, assert_never

@@ -239,7 +239,8 @@ class Consensus:
                 bft = self._engine = Bft(
                     self._genesis_hash, self._record, own, self.height, self._block_id, self.timeouts
                 )
-                return bft.set_pace(self._pace) + bft.start(restored) + bft.lose(self._lost)
+                paced = bft.set_pace(self._pace)
+                return paced + bft.start(restored) + bft.lose(self._lost)
             case _:
                 assert_never(self._record.engine)
 

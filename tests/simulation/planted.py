@@ -420,15 +420,15 @@ MUTANTS = (
     Mutant(
         "bft-safety-not-restored",
         ENGINE,
-        "return bft.start(restored)",
-        "return bft.start(None)",
+        "paced + bft.start(restored)",
+        "paced + bft.start(None)",
         T_BFT + "test_lock_survives_a_restart",
     ),
     Mutant(
         "bft-safety-not-restored-simulated",
         ENGINE,
-        "return bft.start(restored)",
-        "return bft.start(None)",
+        "paced + bft.start(restored)",
+        "paced + bft.start(None)",
         "sim bft 50",
     ),
     Mutant(

@@ -17,8 +17,9 @@ from node.common.spreadsheets import lists
 from node.common.spreadsheets.cell_refs import quote
 from node.common.spreadsheets.headings import (
     HEAD_ROWS_MAX,
+    NO_HEAD,
+    Head,
     Ranks,
-    find_column,
     fold,
     fold_label,
     name_columns,
@@ -27,7 +28,8 @@ from node.common.spreadsheets.headings import (
 from node.common.spreadsheets.lists import Layout, ListRows
 from node.common.spreadsheets.numbers import is_damaged, is_number
 from node.common.spreadsheets.sheets import Cell, Row, Sheet, Unreadable, get_cell, read_cell
-from node.common.spreadsheets.totals import is_total_label
+from node.common.spreadsheets.totals import Sums, is_total_label
+from protocol.contracts.bank.payroll_records import SCHEDULE_ROWS_MAX
 
 COLUMN_NAMES: Final = ("staff", "name", "amount", "currency")
 """What `--columns` may call a column."""
@@ -108,40 +110,41 @@ def _apply_given(sheet: Sheet, given: dict[str, list[int]], width: int) -> Layou
         is_numbered = _has_digit(get_cell(row, staff)) and any(map(_has_digit, cells))
         if is_numbered or any(is_number(cell) or is_damaged(cell) for cell in cells):
             names, (currency,) = tuple(given.get("name", ())), given.get("currency", [None])
-            return Layout(at, staff, amounts, names, currency, max(width, len(row)))
+            head = Head(at - 1, at, sheet.rows[at - 1]) if at else NO_HEAD
+            return Layout(head, staff, amounts, names, currency, max(width, len(row)))
     return None
 
 
 def _find_layout(sheet: Sheet) -> Layout | None:
     """Return the layout with a column of amounts, or else with one for each kind of deduction."""
-    if layout := lists.find_layout(sheet, _STAFF, _rank_amounts(sheet)):
-        return layout
-    for at, row in enumerate(sheet.rows[:HEAD_ROWS_MAX]):
-        headings = list(map(split_heading, row))
-        parts = tuple(column for column, one in enumerate(headings) if one.bare in _PARTS)
-        if not parts or (staff := find_column([one.name for one in headings], _STAFF)) is None:
-            continue
-        for column, heading in enumerate(headings):
-            is_known = column in (staff, *parts) or _NO_MONEY.fullmatch(heading.name)
-            cells = (get_cell(one, column) for one in sheet.rows[at + 1 :])
-            if not is_known and any(is_number(cell) and _has_digit(cell) for cell in cells):
-                text = _(
-                    "it has no total, and the column {heading} may be a deduction too. Name the columns from "
-                    "the left, for example with --columns staff,name,skip,amount,amount",
-                    heading=quote(read_cell(row[column])),
-                )
-                raise Unreadable("file.columns", text)
-        return lists.make_layout(sheet, at, staff, parts)
-    return None
+    if (head := lists.find_list_head(sheet, _STAFF, (*_AMOUNT, _PARTS))) is None:
+        return None
+    if (amount := lists.find_amount_column(head, _rank_amounts(sheet, head))) is not None:
+        return lists.make_layout(head, _STAFF, (amount,))
+    headings = list(map(split_heading, head.cells))
+    parts = tuple(column for column, one in enumerate(headings) if one.bare in _PARTS)
+    if not parts:
+        return None
+    layout = lists.make_layout(head, _STAFF, parts)
+    for column, heading in enumerate(headings):
+        is_known = column in (layout.person, *parts) or _NO_MONEY.fullmatch(heading.name)
+        cells = (get_cell(one, column) for one in sheet.rows[head.first :])
+        if not is_known and any(is_number(cell) and _has_digit(cell) for cell in cells):
+            text = _(
+                "it has no total, and the column {heading} may be a deduction too. Name the columns from "
+                "the left, for example with --columns staff,name,skip,amount,amount",
+                heading=quote(read_cell(head.cells[column])),
+            )
+            raise Unreadable("file.columns", text)
+    return layout
 
 
-def _rank_amounts(sheet: Sheet) -> Ranks:
+def _rank_amounts(sheet: Sheet, head: Head) -> Ranks:
     """Return the headings of amounts, without Deduction if that column has only words, such as Loan."""
-    for at, row in enumerate(sheet.rows[:HEAD_ROWS_MAX]):
-        for column in (column for column, cell in enumerate(row) if fold_label(cell) in _KIND_HEADINGS):
-            cells = [get_cell(one, column) for one in sheet.rows[at + 1 :]]
-            if any(cells) and not any(map(is_number, cells)):
-                return tuple(tuple(one for one in rank if one not in _KIND_HEADINGS) for rank in _AMOUNT)
+    for column in (column for column, cell in enumerate(head.cells) if fold_label(cell) in _KIND_HEADINGS):
+        cells = [get_cell(one, column) for one in sheet.rows[head.first :]]
+        if any(cells) and not any(map(is_number, cells)):
+            return tuple(tuple(one for one in rank if one not in _KIND_HEADINGS) for rank in _AMOUNT)
     return _AMOUNT
 
 
@@ -159,8 +162,8 @@ class _Schedule:
             *rows.layout.names,
             *self._list_serials(),
         }
-        self._total = self._subtotal = 0
-        self._is_summed = False
+        self._sums, self._previous_total = Sums(0), 0
+        self._is_summed, self._deducted = False, 0
         self.problems: list[tuple[int, Message]] = []
 
     def read(self) -> list[Deduction]:
@@ -178,6 +181,9 @@ class _Schedule:
                 problem = self._add(number, row, staff, amount)
             if problem:
                 self.problems.append((number, problem))
+            if self._deducted > SCHEDULE_ROWS_MAX:
+                text = _("a schedule has at most {n:,} rows, and a total that fits the books")
+                raise Unreadable("file.size", text(n=SCHEDULE_ROWS_MAX))
         return [one for one in self._found.values() if one.amount]
 
     def _list_serials(self) -> list[int]:
@@ -216,28 +222,33 @@ class _Schedule:
 
     def _find_total(self, row: Row, staff: str, amount: int) -> str | None:
         """Return the folded staff number whose total a row is: empty for all, and None if it is no total."""
-        words = [cell for cell in row if cell is not None and not is_number(cell)]
-        is_labelled = any(is_total_label(cell) or fold_label(cell) == "totalamount" for cell in words)
         number, __, last_word = staff.rpartition(" ")
         if is_total_label(last_word) and fold_staff_number(number) in self._found:
             return fold_staff_number(number)
+        if _has_digit(staff) and fold_staff_number(staff) not in self._found:
+            return None  # This is the usual row, whose other cells need not be looked at.
+        words = [cell for cell in row if cell is not None and not is_number(cell)]
+        is_labelled = any(is_total_label(cell) or fold_label(cell) == "totalamount" for cell in words)
         if _has_digit(staff):
             is_labelled = is_labelled or any(_TOTAL_WORD.search(read_cell(cell)) for cell in words)
-            return key if is_labelled and (key := fold_staff_number(staff)) in self._found else None
+            return fold_staff_number(staff) if is_labelled else None
         if is_labelled or not words:
             return ""
         # Under any other label, the sum decides. A name belongs to somebody whose staff number is missing.
-        is_sum = len(self._seen) > 1 and amount == self._total and not self._rows.read_name(row)
+        is_sum = len(self._seen) > 1 and amount == self._sums.whole and not self._rows.read_name(row)
         return "" if is_sum and all(map(_has_digit, self._found)) else None
 
     def _check_total(self, amount: int, whose: str) -> Message | None:
         if whose:
-            sums = [self._found[whose].amount]
+            expected = self._found[whose].amount
+            is_right = amount == expected
         else:
-            sums, self._is_summed, self._subtotal = [self._total, self._subtotal], amount == self._total, 0
-        if amount in sums or self.problems:
+            expected, end = self._sums.whole, self._sums.end
+            is_right = self._sums.is_total(amount, self._previous_total, end)
+            self._is_summed, self._previous_total = amount == expected, end
+        if is_right or self.problems:
             return None
-        said, total = (format_amount(one, self._decimals) for one in (amount, sums[0]))
+        said, total = (format_amount(one, self._decimals) for one in (amount, expected))
         if whose:
             return _(
                 "{said} is not the total of this employee's rows, which is {total}", said=said, total=total
@@ -246,7 +257,8 @@ class _Schedule:
         return why(said=said, total=total)
 
     def _add(self, number: int, row: Row, staff: str, amount: int) -> Message | None:
-        self._total, self._subtotal, self._is_summed = self._total + amount, self._subtotal + amount, False
+        self._sums.add(amount)
+        self._is_summed = False
         if not staff:
             return _("the staff number is missing")
         if is_damaged(staff) or not is_staff_number(staff):
@@ -265,6 +277,7 @@ class _Schedule:
             return why(text=quote(staff), first=first)
         if amount and amount == known.amount and self._count_kinds(row) < self._kinds[key]:
             return _("it may be the total of this employee's rows; if it is, label it Total")
+        self._deducted += bool(amount) and not known.amount
         self._found[key] = known._replace(amount=known.amount + amount)
         self._kinds[key] = self._count_kinds(row)
         return None

@@ -96,7 +96,7 @@ def _say_row(sheet: Sheet, number: int, why: Message) -> Message:
 
 def _compare_names(sheet: Sheet, first: int, column: int, check_names: CheckNames) -> list[Message]:
     """Refuse names that are not those of their member numbers; returns a note if some cannot be checked."""
-    names = lists.make_layout(sheet, first - 1, column, ()).names
+    names = lists.find_name_columns(sheet.rows[first - 1], column)
     rows = {
         number: (member, name)
         for number, row in zip(sheet.numbers[first:], sheet.rows[first:], strict=True)

@@ -21,7 +21,7 @@ from node.common.i18n.shared_messages import NOTHING_SIGNED, SENTENCE_ABOUT
 from node.common.parsing import fold_name, read_file
 from node.common.spreadsheets import lists
 from node.common.spreadsheets.cell_refs import printable, quote
-from node.common.spreadsheets.headings import Ranks, fold_label
+from node.common.spreadsheets.headings import NO_HEAD, Ranks, fold_label
 from node.common.spreadsheets.lists import Layout, ListRows
 from node.common.spreadsheets.numbers import is_number
 from node.common.spreadsheets.sheets import Sheet, Unreadable, get_cell, read_cell
@@ -115,13 +115,14 @@ def read_payments(name: str, data: bytes, asset: Asset, payees: Payees) -> Payme
 
 
 def _find_layout(sheet: Sheet) -> Layout | None:
-    if layout := lists.find_layout(sheet, _PAYEE, _AMOUNT):
+    head = lists.find_list_head(sheet, _PAYEE, _AMOUNT)
+    if head and (amount := lists.find_amount_column(head, _AMOUNT)) is not None:
+        layout, names = lists.make_layout(head, _PAYEE, (amount,)), map(fold_label, head.cells)
         # Beside a column of member numbers, one headed Member or Employee has the names.
-        head = list(map(fold_label, sheet.rows[layout.first - 1]))
-        others = [at for at, one in enumerate(head) if one in _OTHER_NAMES and at != layout.person]
+        others = [at for at, one in enumerate(names) if one in _OTHER_NAMES and at != layout.person]
         return layout._replace(names=layout.names or tuple(others[:1]))
     is_bare = sheet.rows and len(sheet.rows[0]) == 2 and is_number(sheet.rows[0][1])
-    return Layout(0, 0, (1,), width=2) if is_bare and is_address(read_cell(sheet.rows[0][0])) else None
+    return Layout(NO_HEAD, 0, (1,), width=2) if is_bare and is_address(read_cell(sheet.rows[0][0])) else None
 
 
 class _Payments:
@@ -141,7 +142,7 @@ class _Payments:
     def read(self) -> PaymentList:
         """Read the payments, and compare the names beside member numbers with the directory."""
         rows = self._rows
-        for number, row in zip(rows.sheet.numbers, rows.sheet.rows[: rows.layout.first], strict=False):
+        for number, row in zip(rows.sheet.numbers, rows.sheet.rows[: rows.first], strict=False):
             if is_address(rows.read_person(row)) and isinstance(rows.read_amount(row, 1), int):
                 self._problems.append((number, _("this payment is above the headings")))
         lines = list(self._walk())
@@ -158,7 +159,7 @@ class _Payments:
         return bool(_MEMBER_NUMBER.fullmatch(text)) and text not in self._payees.names
 
     def _walk(self) -> Iterator[Line]:
-        rows, first, total = self._rows, self._rows.layout.first, 0
+        rows, first, total = self._rows, self._rows.first, 0
         for at, number, row in rows.walk():
             text, amount = rows.read_person(row), rows.read_amount(row, 1)
             is_last = 0 < at == len(rows.sheet.rows) - 1 and isinstance(amount, int)

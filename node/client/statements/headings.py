@@ -12,7 +12,15 @@ from node.client.statements.checks import FIRST_SHORT_YEAR, Refusal, quote
 from node.client.statements.model import Options
 from node.common.i18n.message import _
 from node.common.spreadsheets.dates import read_day
-from node.common.spreadsheets.headings import HEAD_ROWS_MAX, fold_label, name_columns, split_heading
+from node.common.spreadsheets.headings import (
+    HEAD_ROWS_MAX,
+    NO_HEAD,
+    Head,
+    find_head,
+    fold_label,
+    name_columns,
+    split_heading,
+)
 from node.common.spreadsheets.numbers import split_number
 from node.common.spreadsheets.sheets import Cell, Row, Sheet, get_cell, read_cell
 from node.common.spreadsheets.totals import is_total_label
@@ -41,6 +49,7 @@ class Layout:
     """Where the entries of a sheet are.
 
     Args:
+        top: the index of the first row after the title.
         first: the index of the first row after the headings.
         head: the headings; empty if the sheet has none.
         columns: the column of each meaning but text.
@@ -48,6 +57,7 @@ class Layout:
     """
 
     format: str
+    top: int
     first: int
     head: Row
     columns: dict[str, int]
@@ -121,31 +131,35 @@ def find_layout(sheet: Sheet, options: Options) -> Layout | None:
         if layout and options.is_stored:
             _check_stored(sheet, layout)
         return layout
-    for at, row in enumerate(sheet.rows[:HEAD_ROWS_MAX]):
-        names = {_split(cell)[0] for cell in row}
-        if any(headings <= names for headings in _PERSONAL) and not names & {
-            *_load_lists("columns")["balance"]
-        }:
-            text = _(
-                "This is a personal bill of WeChat Pay or Alipay. It has no balance and includes payments by "
-                "card. Download the fund bill of the co-op's merchant account."
-            )
-            raise Refusal("personal_bill", "", text)
-        if is_head(row) and not any(split_number(text) for text in map(read_cell, row) if text.strip("-")):
-            kind = next((name for name, headings in _PROVIDERS.items() if headings <= names), "table")
-            return _read_head(sheet, at, kind)
-    return None
+    head = find_head(sheet.rows, is_heading, lambda row: _is_personal(row) or _is_plain_head(row))
+    if head and _is_personal(head.cells):
+        text = _(
+            "This is a personal bill of WeChat Pay or Alipay. It has no balance and includes payments by "
+            "card. Download the fund bill of the co-op's merchant account."
+        )
+        raise Refusal("personal_bill", "", text)
+    return _read_head(sheet, head) if head else None
 
 
-def _read_head(sheet: Sheet, at: int, kind: str) -> Layout:
-    head, where = sheet.rows[at], name_row(sheet, at)
-    split = [_split(cell) for cell in head]
+def _is_personal(row: Row) -> bool:
+    names = {_split(cell)[0] for cell in row}
+    return any(one <= names for one in _PERSONAL) and names.isdisjoint(_load_lists("columns")["balance"])
+
+
+def _is_plain_head(row: Row) -> bool:
+    return is_head(row) and not any(split_number(text) for text in map(read_cell, row) if text.strip("-"))
+
+
+def _read_head(sheet: Sheet, head: Head) -> Layout:
+    split, where = [_split(cell) for cell in head.cells], name_row(sheet, head.top)
+    names = {name for name, __ in split}
+    kind = next((name for name, headings in _PROVIDERS.items() if headings <= names), "table")
     found = {
         meaning: [column for word in words for column, (name, __) in enumerate(split) if name == word]
         for meaning, words in _load_lists("columns").items()
     }
     # A heading such as 交易时间 stands above days in one bank's file, and above mere times in another's.
-    sample = sheet.rows[at + 1 : at + 1 + _SAMPLE_ROWS]
+    sample = sheet.rows[head.first : head.first + _SAMPLE_ROWS]
     found["day"].sort(
         key=lambda column: not any(read_cell_day(sheet, get_cell(row, column)) for row in sample)
     )
@@ -160,7 +174,7 @@ def _read_head(sheet: Sheet, at: int, kind: str) -> Layout:
         if any(split[other][0] == split[first][0] for other in others):
             text = _(
                 "Two columns are headed {heading}. Say which one counts with --columns.",
-                heading=quote(read_cell(head[first])),
+                heading=quote(read_cell(head.cells[first])),
             )
             raise Refusal("columns", where, text)
     columns = {meaning: listed[0] for meaning, listed in found.items() if listed and meaning != "text"}
@@ -172,7 +186,7 @@ def _read_head(sheet: Sheet, at: int, kind: str) -> Layout:
         )
         raise Refusal("columns", where, text)
     texts = tuple(sorted(set(found["text"]) - {columns.get("account")}))
-    return Layout(kind, at + 1, head, columns, texts, tuple(filter(None, map(name_currency, units))))
+    return Layout(kind, *head, columns, texts, tuple(filter(None, map(name_currency, units))))
 
 
 def _check_complete(columns: dict[str, int], where: str) -> None:
@@ -215,7 +229,7 @@ def _check_stored(sheet: Sheet, layout: Layout) -> None:
                 heading=quote(read_cell(cell)),
                 name=name,
             )
-            raise Refusal("columns", name_row(sheet, layout.first - 1), text)
+            raise Refusal("columns", name_row(sheet, layout.top), text)
 
 
 def _apply_given(sheet: Sheet, given: tuple[str, ...]) -> Layout | None:
@@ -225,9 +239,9 @@ def _apply_given(sheet: Sheet, given: tuple[str, ...]) -> Layout | None:
         cells = [read_cell(get_cell(row, column)) for column in (columns["day"], *money)]
         if all(cells) and not any(re.search("[0-9]", cell) for cell in cells):
             units = (name_currency(unit) for cell in cells[1:] for unit in _split(cell)[1])
-            return Layout("table", at + 1, row, columns, texts, tuple(filter(None, units)))
+            return Layout("table", at, at + 1, row, columns, texts, tuple(filter(None, units)))
         if read_cell_day(sheet, get_cell(row, columns["day"])) and any(map(split_number, cells[1:])):
-            return Layout("table", 0, [], columns, texts)
+            return Layout("table", *NO_HEAD, columns, texts)
     return None
 
 

@@ -29,7 +29,7 @@ def find_period(
     Raises:
         Refusal: an entry of M-Pesa lies outside them.
     """
-    titles = ("\t".join(map(read_cell, row)).strip()[:300] for row in sheet.rows[: max(layout.first - 1, 0)])
+    titles = ("\t".join(map(read_cell, row)).strip()[:300] for row in sheet.rows[: layout.top])
     text = " ".join(title[found.start() :] for title in titles if (found := _LABEL.search(title)))
     stated = [days for __, days in find_days(text, PIVOT_YEAR)]
     if len(stated) != 2:

@@ -66,7 +66,7 @@ def complete_contents(sheet: Sheet, layout: Layout, contents: Contents, amounts:
 
 def _find_mpesa_account(sheet: Sheet, layout: Layout) -> str:
     """Return what the title row `Account:` says, in lower case."""
-    for row in sheet.rows[: layout.first - 1]:
+    for row in sheet.rows[: layout.top]:
         title = "\t".join(map(read_cell, row)).strip().lower()
         if re.match("account ?[:\t]", title):
             return title

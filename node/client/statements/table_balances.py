@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 from decimal import Decimal
-from itertools import accumulate, islice
+from itertools import islice
 from typing import NamedTuple
 
 from node.client.statements.cells import read_time
@@ -12,6 +12,7 @@ from node.client.statements.model import Problem, format_decimal
 from node.client.statements.table_rows import Contents, Line, Stated
 from node.common.i18n.message import _
 from node.common.spreadsheets.sheets import Sheet, get_cell
+from node.common.spreadsheets.totals import Sums
 
 
 class Balances(NamedTuple):
@@ -122,14 +123,11 @@ def _check_totals(sheet: Sheet, contents: Contents) -> Iterator[Problem]:
         totals = [one for one in contents.stated if one.label == label]
         if not totals:
             continue
-        sums = list(accumulate((_count_towards(label, line) for line in contents.lines), initial=Decimal(0)))
-        previous = 0
+        sums, previous = Sums(Decimal(0), (_count_towards(label, line) for line in contents.lines)), 0
         for one in totals:
-            fitting = [sums[-1]]
-            if one.position:
-                fitting += [sums[one.position], sums[one.position] - sums[previous]]
-            if (one.value if label == "net" else abs(one.value)) not in fitting:
-                yield _describe_total(sheet, one, sums[-1])
+            value = one.value if label == "net" else abs(one.value)
+            if value != sums.whole and not (one.position and sums.is_total(value, previous, one.position)):
+                yield _describe_total(sheet, one, sums.whole)
                 break
             previous = one.position
 

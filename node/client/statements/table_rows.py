@@ -96,7 +96,7 @@ class Rows:
             Refusal: a row is damaged.
         """
         sheet, layout = self._sheet, self._layout
-        for at in range(max(layout.first - 1, 0)):
+        for at in range(layout.top):
             self._read_title(at, sheet.rows[at])
         if sheet.fields:
             self._check_fields(end, is_ended)
@@ -168,7 +168,7 @@ class Rows:
         sheet, first = self._sheet, self._layout.first
         dated = [at for at in range(first, end) if self._days.get(at)]
         counts = Counter(sheet.fields[at] for at in dated)
-        headed = sheet.fields[first - 1] if first else 0
+        headed = max(sheet.fields[self._layout.top : first], default=0)
         usual = max(counts, key=lambda count: (counts[count], -count), default=headed)
         last = len(sheet.rows) - 1
         if not is_ended and first <= last < end and (last in dated[-1:] or self._begins_as_entry(last)):
@@ -265,7 +265,7 @@ class Rows:
         return False
 
     def _read_undated(self, at: int, row: Row, *, is_footer: bool) -> None:
-        if row == self._layout.head:
+        if row in self._sheet.rows[self._layout.top : self._layout.first]:
             return
         if self._read_labels(at, row):
             self._continued = None

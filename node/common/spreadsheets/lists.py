@@ -1,6 +1,6 @@
 """A list with a person and an amount in each row, such as a payment list or an employer's schedule."""
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import Final, NamedTuple
 
 from node.common.i18n.message import Message, _
@@ -8,9 +8,10 @@ from node.common.spreadsheets import numbers, text_files, workbook_files
 from node.common.spreadsheets.amounts import Amounts
 from node.common.spreadsheets.cell_refs import printable, quote
 from node.common.spreadsheets.headings import (
-    HEAD_ROWS_MAX,
+    Head,
     Ranks,
     find_column,
+    find_head,
     fold_label,
     split_heading,
 )
@@ -30,7 +31,7 @@ _NAME_PARTS: Final = ("firstname", "givenname", "middlename", "othernames", "las
 
 
 class Layout(NamedTuple):
-    """Where the rows of a list are: the place of the first among those of its sheet, and the columns.
+    """Where the headings and the columns of a list are.
 
     Args:
         person: the column that says whose row it is.
@@ -39,7 +40,7 @@ class Layout(NamedTuple):
         width: how many cells a row may have, if that is more than the headings.
     """
 
-    first: int
+    head: Head
     person: int
     amounts: tuple[int, ...]
     names: tuple[int, ...] = ()
@@ -51,34 +52,51 @@ def load_sheets(name: str, data: bytes, ranks: Ranks) -> list[Sheet]:
     """Return the visible sheets of a workbook, or the one of a text file with some of these headings."""
     if workbook_files.is_workbook(data):
         return [sheet for sheet in workbook_files.open_workbook(name, data) if not sheet.is_hidden]
-    known = {*_NAMES, *(heading for rank in ranks for heading in rank)}
-
-    def is_heading(text: str) -> bool:
-        return not known.isdisjoint(split_heading(text)[:2])
-
+    is_heading = _know_headings(ranks)
     # Numbers and addresses are the same in all likely encodings, and a misread name matches nobody.
     encoding = text_files.choose_encoding(data, list(text_files.list_encodings(data)), is_heading)
     return [text_files.read_text(name, data, encoding, is_heading, None)]
 
 
-def find_layout(sheet: Sheet, person: Ranks, amount: Ranks) -> Layout | None:
-    """Return the layout of the first row that has headings of a person and of an amount."""
-    for at, row in enumerate(sheet.rows[:HEAD_ROWS_MAX]):
+def _know_headings(ranks: Ranks) -> Callable[[str], bool]:
+    known = {*_NAMES, *(heading for rank in ranks for heading in rank)}
+    return lambda text: not known.isdisjoint(split_heading(text)[:2])
+
+
+def find_list_head(sheet: Sheet, person: Ranks, amount: Ranks) -> Head | None:
+    """Return the first headings that have one of a person and one of an amount."""
+    people, amounts = ({heading for rank in ranks for heading in rank} for ranks in (person, amount))
+
+    def fits(row: Row) -> bool:
         headings = list(map(split_heading, row))
-        if (who := find_column([one.name for one in headings], person)) is None:
-            continue
-        for names in ([one.name for one in headings], [one.bare for one in headings]):
-            if (column := find_column(names, amount)) is not None:
-                return make_layout(sheet, at, who, (column,))
-    return None
+        return any(one.name in people for one in headings) and any(
+            one.name in amounts or one.bare in amounts for one in headings
+        )
+
+    return find_head(sheet.rows, _know_headings((*person, *amount)), fits)
 
 
-def make_layout(sheet: Sheet, head: int, person: int, amounts: tuple[int, ...]) -> Layout:
-    """Return a layout with the columns of names and currency that a row of headings has."""
-    names = list(map(fold_label, sheet.rows[head]))
-    parts = tuple(names.index(word) for word in _NAME_PARTS if word in names)
+def find_amount_column(head: Head, amount: Ranks) -> int | None:
+    """Return the column with the most telling heading, which may have a currency beside it."""
+    headings = list(map(split_heading, head.cells))
+    column = find_column([one.name for one in headings], amount)
+    return find_column([one.bare for one in headings], amount) if column is None else column
+
+
+def make_layout(head: Head, person: Ranks, amounts: tuple[int, ...]) -> Layout:
+    """Return a layout with the columns of the person, of names and of the currency that headings have."""
+    who = find_column([split_heading(cell).name for cell in head.cells], person)
+    assert who is not None, "the headings of a list have one of a person"
+    currency = find_column(list(map(fold_label, head.cells)), _CURRENCY)
+    return Layout(head, who, amounts, find_name_columns(head.cells, who), currency)
+
+
+def find_name_columns(headings: Row, person: int) -> tuple[int, ...]:
+    """Return the columns of a name or of its parts, beside the one that says whose row it is."""
+    names = list(map(fold_label, headings))
+    parts = [names.index(word) for word in _NAME_PARTS if word in names]
     whole = [names.index(word) for word in _NAMES if word in names and names.index(word) != person]
-    return Layout(head + 1, person, amounts, (*whole[:1], *parts), find_column(names, _CURRENCY))
+    return (*whole[:1], *parts)
 
 
 def choose_sheet(found: Iterable[tuple[Sheet, Layout | None]], lacking: Message) -> tuple[Sheet, Layout]:
@@ -100,9 +118,9 @@ class ListRows:
 
     def __init__(self, sheet: Sheet, layout: Layout, symbol: str, decimals: int) -> None:
         self.sheet, self.layout, self._symbol, self._decimals = sheet, layout, symbol, decimals
-        self.head = sheet.rows[layout.first - 1] if layout.first else []
+        self.head, self.first = layout.head.cells, layout.head.first
         self._width = max(len(self.head), layout.width)
-        cells = (get_cell(row, column) for row in sheet.rows[layout.first :] for column in layout.amounts)
+        cells = (get_cell(row, column) for row in sheet.rows[self.first :] for column in layout.amounts)
         self._amounts = Amounts(cells, is_comma_grouping=sheet.separator != ";" and decimals < 3)
 
     def check_headings(self, *, is_code_checked: bool = True) -> None:
@@ -123,8 +141,9 @@ class ListRows:
 
     def walk(self) -> Iterator[tuple[int, int, Row]]:
         """Yield the place, number and cells of each row below the headings that does not repeat them."""
-        for at in range(self.layout.first, len(self.sheet.rows)):
-            if self.sheet.rows[at] != self.head:
+        headings = self.sheet.rows[self.layout.head.top : self.first]
+        for at in range(self.first, len(self.sheet.rows)):
+            if self.sheet.rows[at] not in headings:
                 yield at, self.sheet.numbers[at], self.sheet.rows[at]
 
     def read_person(self, row: Row) -> str:

@@ -10,6 +10,7 @@ import xlrd
 from xlrd.compdoc import CompDoc
 
 from node.common.i18n.message import _
+from node.common.process.garbage_collection import pause_collector
 from node.common.spreadsheets.cell_formats import (
     STANDARD_FORMATS,
     Style,
@@ -69,10 +70,12 @@ def _read_style(book: Any, style: Any) -> Style:
     return read_style(code).indented(style.alignment.indent_level)
 
 
+@pause_collector()
 def _read_sheet(sheet: Sheet, book: Any, index: int, styles: list[Style], head: int | None) -> Sheet:
+    """Read a sheet. xlrd makes three objects for each row above its last cell, even for an empty one."""
     source = book.sheet_by_index(index)
     sheet.name, sheet.is_hidden, sheet.is_1904 = source.name, bool(source.visibility), bool(book.datemode)
-    for at in range(source.nrows):
+    for at in filter(source.row_len, range(source.nrows)):
         row = [_convert(cell, styles, sheet.is_1904) for cell in source.row(at)]
         while row and row[-1] is None:
             row.pop()

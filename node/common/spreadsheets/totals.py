@@ -1,7 +1,9 @@
-"""Recognise the rows of totals in a table, by their label or by their sum."""
+"""Recognise the rows of totals in a table, by their label or by their sum, and check what they state."""
 
-from collections.abc import Sequence
-from typing import Final
+from collections.abc import Iterable, Sequence
+from decimal import Decimal
+from itertools import accumulate
+from typing import Final, Generic, TypeVar
 
 from node.common.spreadsheets.headings import fold_label
 from node.common.spreadsheets.numbers import compute_units, split_cell
@@ -12,6 +14,44 @@ TOTAL_LABELS: Final = (
 )  # fmt: skip
 """Folded."""
 _EXACT_DECIMALS: Final = 20
+
+Amount = TypeVar("Amount", int, Decimal)
+
+
+class Sums(Generic[Amount]):
+    """The running sum of a column. A position counts the amounts above it.
+
+    Args:
+        sections: the positions at which a total may begin, beside the top and the previous total.
+    """
+
+    def __init__(self, zero: Amount, amounts: Iterable[Amount] = (), sections: Iterable[int] = ()) -> None:
+        self._sums: list[Amount] = list(accumulate(amounts, initial=zero))
+        self._starts: set[Amount] = {self._sums[at] for at in (0, *sections)}
+
+    @property
+    def end(self) -> int:
+        """Return the position below the last amount."""
+        return len(self._sums) - 1
+
+    @property
+    def whole(self) -> Amount:
+        """Return the sum of all amounts."""
+        return self._sums[-1]
+
+    def add(self, amount: Amount) -> None:
+        """Add an amount below the others."""
+        self._sums.append(self.whole + amount)
+
+    def compute_page(self, previous: int, at: int) -> Amount:
+        """Compute the sum between two positions."""
+        return self._sums[at] - self._sums[previous]
+
+    def is_total(self, stated: Amount, previous: int, at: int) -> bool:
+        """Return whether a figure is the sum since the previous total, the top, or the start of a section."""
+        if stated in (self.compute_page(previous, at), self._sums[at]):
+            return True
+        return bool(stated) and self._sums[at] - stated in self._starts
 
 
 def is_total_label(cell: Cell) -> bool:

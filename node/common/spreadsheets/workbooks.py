@@ -6,7 +6,7 @@ was never computed as an empty cell.
 
 import posixpath
 import zipfile
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from contextlib import suppress
 from dataclasses import replace
 from typing import Final
@@ -23,8 +23,8 @@ from node.common.spreadsheets.cell_formats import (
     read_style,
 )
 from node.common.spreadsheets.sheets import (
-    CELLS_MAX,
     COLUMNS_MAX,
+    ROWS_MAX,
     UNCALCULATED,
     Budget,
     Cell,
@@ -33,6 +33,7 @@ from node.common.spreadsheets.sheets import (
     Unreadable,
     list_filled,
     name_cell,
+    too_many_cells,
 )
 
 UNPACKED_BYTES_MAX: Final = 400_000_000
@@ -50,7 +51,6 @@ _READ: Final = frozenset((
 ))  # fmt: skip
 """The elements that matter in the parts that hold no cells."""
 _CHUNK_BYTES: Final = 1 << 16
-_SHORTEST_CELL: Final = len("<c><v>1</v></c>")
 
 Attributes = dict[str, str]
 
@@ -94,30 +94,38 @@ def _read_sheets(file: str, archive: zipfile.ZipFile, head: int | None, budget: 
     is_1904 = any(one.get("date1904") in ("1", "true") for _, one in elements)
     calculation = next((one for name, one in elements if name == "calcPr"), {})
     styles = _read_styles(_list_elements(archive, parts["styles"])) if "styles" in parts else {}
-    strings = _Cells(Sheet(file), [], {}, None, {})
-    if "sharedStrings" in parts:
-        strings.read(archive, parts["sharedStrings"])
-    sheets, seen = [], set()
+    entries: dict[str, Attributes] = {}
     for entry in (one for name, one in elements if name == "sheet"):
         kind, path = links[next(value for key, value in entry.items() if key.endswith(":id"))]
-        if kind == "worksheet" and path.lower() not in seen:
-            seen.add(path.lower())
-            is_hidden = entry.get("state", "visible") != "visible"
-            sheet = Sheet(file, entry["name"], is_hidden=is_hidden, is_1904=is_1904, budget=budget)
-            if head is None:
-                _check_cells(archive, path, replace(budget))
-            _Cells(sheet, strings.strings, styles, head, calculation).read(archive, path)
-            sheets.append(sheet)
+        if kind == "worksheet":
+            entries.setdefault(path.lower(), entry)
+    if head is None:
+        _check_size(archive, entries, replace(budget))
+    strings, sheets = _Cells(Sheet(file), [], {}, None, {}), []
+    if "sharedStrings" in parts:
+        strings.read(archive, parts["sharedStrings"])
+    for path, entry in entries.items():
+        is_hidden = entry.get("state", "visible") != "visible"
+        sheet = Sheet(file, entry["name"], is_hidden=is_hidden, is_1904=is_1904, budget=budget)
+        _Cells(sheet, strings.strings, styles, head, calculation).read(archive, path)
+        sheets.append(sheet)
     return list_filled(sheets)
 
 
-def _check_cells(archive: zipfile.ZipFile, path: str, budget: Budget) -> None:
-    """Refuse a sheet with too many values before it is parsed, which takes fifty times as long."""
-    entry = _find_part(archive, path)
-    if entry and entry.file_size > (CELLS_MAX - budget.cells) * _SHORTEST_CELL:
-        with archive.open(entry) as part:
+def _check_size(archive: zipfile.ZipFile, paths: Iterable[str], budget: Budget) -> None:
+    """Refuse too many values or rows before anything is parsed, which takes fifty times as long."""
+    for path in paths:
+        with archive.open(_find_part(archive, path) or path) as part:
+            rows, is_filled = 0, False
             while chunk := part.read(_CHUNK_BYTES):
-                budget.spend(chunk.count(b"</v>") + chunk.count(b"</is>"), 0)
+                chunk = chunk.replace(b"</is>", b"</v>")
+                budget.spend(chunk.count(b"</v>"), 0)
+                *ended, rest = chunk.split(b"</row>")
+                for row in ended:
+                    rows, is_filled = rows + (is_filled or b"</v>" in row), False
+                is_filled = is_filled or b"</v>" in rest
+                if rows > ROWS_MAX:
+                    raise too_many_cells()
 
 
 def _find_part(archive: zipfile.ZipFile, path: str) -> zipfile.ZipInfo | None:

@@ -46,6 +46,7 @@ def read(profile, tmp_path):
         ('Wages, March\r\n\r\nNo, Payee ,Amount (KES)\r\n1, BO ,"1,250.50"\r\n2,@,"3,000"\r\n', "utf-8-sig"),
         ("Name;Account;Amount\nB;bo;1.250,50\nC;@;3.000\n;Total;4.250,50", "cp1252"),
         ("amount\tto\tcurrency\nKSh 1 250.50\tbo\tkes\namount\tto\tcurrency\n3000/=\t@\t", "utf-16"),
+        ("No,Member,,Amount\n,Name,Number,\n1,B,2,1250.50\n2,C,3,3000", "utf-8"),
         ("收款人,金额\nbo,１２５０.５\n小陈,0.3万\n合计,4250.5", "gb18030"),
     ],
 )

@@ -41,11 +41,14 @@ def test_a_text_that_a_workbook_stores_once_counts_wherever_it_is_used(kind, mon
     assert list_codes(save(TABLE.replace("Details", "Details."), kind)) == ["too_large"]
 
 
-def test_a_workbook_with_too_many_cells_is_refused_before_they_are_parsed(monkeypatch):
-    for module in (sheets, workbooks):
-        monkeypatch.setattr(module, "CELLS_MAX", 8)
-    monkeypatch.setattr(workbooks._Cells, "_end_cell", None)
-    assert list_codes(save(TABLE, "xlsx")) == ["too_large"]
+@pytest.mark.parametrize(("module", "limit", "count"), [(sheets, "CELLS_MAX", 9), (workbooks, "ROWS_MAX", 3)])
+def test_a_workbook_with_too_many_cells_or_rows_is_refused_before_parsing(monkeypatch, module, limit, count):
+    data = change_sheet(b"</sheetData>", b'<row><c s="0"/></row></sheetData>')
+    monkeypatch.setattr(module, limit, count)
+    assert list_codes(data) == []
+    monkeypatch.setattr(module, limit, count - 1)
+    monkeypatch.setattr(workbooks, "_Cells", None)
+    assert list_codes(data) == ["too_large"]
 
 
 def test_texts_tags_and_nesting_in_a_sheet_are_limited():

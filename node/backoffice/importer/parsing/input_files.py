@@ -90,9 +90,7 @@ def _load(path: Path, name: str, inquiry: Findings, head: int | None) -> list[Sh
     if encoding is None:
         inquiry.has_gaps = True
         return []
-    return [
-        read_text(name, data, encoding, lambda text: bool(inquiry.vocabulary.find_meanings(text[:100])), head)
-    ]
+    return [read_text(name, data, encoding, inquiry.vocabulary.is_heading, head)]
 
 
 def _read_bytes(path: Path) -> bytes:

@@ -7,13 +7,13 @@ from datetime import date
 from typing import Final
 
 from node.backoffice.importer.parsing.synonyms import Vocabulary
-from node.common.spreadsheets.dates import find_days, read_day
+from node.common.spreadsheets.dates import find_days
+from node.common.spreadsheets.headings import HEAD_ROWS_MAX, Head, count_filled, is_text, walk_heads
 from node.common.spreadsheets.numbers import is_number
-from node.common.spreadsheets.sheets import Row, Sheet, get_cell, show
+from node.common.spreadsheets.sheets import Row, Sheet, show
 
-HEAD_ROWS: Final = 30
-"""The headings stand among so many first rows."""
-
+_TITLE_NUMBERS: Final = 20
+"""More rows with numbers than so many are a table, and no title."""
 _OTHER_DAY: Final = re.compile(
     r"print|export|generat|creat|\brun\b|prepar|found|regist(?:ered|ration)|since|\best\b|updat|saved|download|"
     r"制表|打印|导出|成立"
@@ -65,91 +65,65 @@ def find_scale(text: str) -> int | None:
 def find_layouts(sheet: Sheet, vocabulary: Vocabulary) -> Iterator[Layout]:
     """Yield the tables of a sheet, from top to bottom; none if it has neither known headings nor amounts."""
     top, rows = 0, sheet.rows
-    found = _find_headings(rows[:HEAD_ROWS], vocabulary)
-    while found:
-        heading, height, headings = found
-        first = top + heading + height
-        later = ((at, _find_next(sheet, at, headings, vocabulary)) for at in range(first, len(rows)))
-        end, found = next((one for one in later if one[1]), (len(rows), None))
-        title = end
-        while found and title > first and _count_filled(rows[title - 1]) == 1:
-            title -= 1
-        yield Layout(sheet, headings, top, top + heading, range(first, title))
-        top, found = title, found and (end - title, *found[1:])
+    head = _choose_head(_cut_beginning(rows), vocabulary)
+    while head:
+        headings = _get_texts(head.cells)
+        later = (at for at in range(head.first, len(rows)) if _begins_table(sheet, at, headings, vocabulary))
+        following = next(later, None)
+        end = len(rows) if following is None else following
+        while following is not None and end > head.first and count_filled(rows[end - 1]) == 1:
+            end -= 1
+        yield Layout(sheet, headings, top, head.top, range(head.first, end))
+        top, head = end, None if following is None else Head(following, following + 1, rows[following])
 
 
-def _find_next(
-    sheet: Sheet, at: int, headings: tuple[str, ...], vocabulary: Vocabulary
-) -> tuple[int, int, tuple[str, ...]] | None:
-    """Return the headings of another table, if they stand at this position after a gap or a title."""
+def _begins_table(sheet: Sheet, at: int, headings: tuple[str, ...], vocabulary: Vocabulary) -> bool:
+    """Return whether the headings of another table stand at this position, after a gap or a title."""
     rows = sheet.rows
     if sheet.numbers[at] == sheet.numbers[at - 1] + 1 and any(rows[at - 1][:-1]):
-        return None
+        return False
     if any(map(is_number, rows[at])):
-        return None
-    texts = _get_texts(rows[at])
-    known = _count_known(texts, vocabulary)
-    is_new = known > 1 and known * 2 >= _count_filled(rows[at]) and texts != headings
-    return (0, 1, texts) if is_new else None
+        return False
+    known = _count_known(rows[at], vocabulary)
+    return known > 1 and known * 2 >= count_filled(rows[at]) and _get_texts(rows[at]) != headings
 
 
-def _find_headings(rows: list[Row], vocabulary: Vocabulary) -> tuple[int, int, tuple[str, ...]] | None:
-    """Return position, number of rows and texts of the headings."""
+def _cut_beginning(rows: list[Row]) -> list[Row]:
+    """Return the rows that can hold the headings of the first table, and not those of a later one."""
+    rows = rows[:HEAD_ROWS_MAX]
+    numeric = [at for at, row in enumerate(rows) if any(map(is_number, row))]
+    return rows[: numeric[_TITLE_NUMBERS]] if len(numeric) > _TITLE_NUMBERS else rows
+
+
+def _choose_head(rows: list[Row], vocabulary: Vocabulary) -> Head | None:
+    """Return the headings of which most are known, since no column is required of every table."""
     best, most = None, 0
-    for at, row in enumerate(rows):
-        texts, below = _get_texts(row), rows[at + 1 :]
-        known = _count_known(texts, vocabulary)
-        is_narrow = _count_filled(row) * 2 <= max(map(_count_filled, below), default=0)
-        is_title = bool(below) and _count_filled(below[0]) > _count_filled(row) and _is_text(below[0])
-        if _count_filled(row) < 2 or (known < 3 and any(map(is_number, row))):
+    for head in walk_heads(rows, vocabulary.is_heading):
+        row, below = rows[head.top], rows[head.top + 1 :]
+        known, filled = _count_known(head.cells, vocabulary), count_filled(row)
+        if filled < 2 or (any(map(is_number, row)) and _count_known(row, vocabulary) < 3):
             continue
-        if known > most and (known > 1 or not (is_narrow or is_title)):
-            best, most = (at, 1, texts), known
-        if below and (joined := _join(row, below[0], vocabulary)) and _count_known(joined, vocabulary) > most:
-            best, most = (at, 2, joined), _count_known(joined, vocabulary)
-    return best or _find_unknown_headings(rows)
+        is_narrow = filled * 2 <= max(map(count_filled, below), default=0)
+        is_title = bool(below) and count_filled(below[0]) > filled and is_text(below[0])
+        if known > most and (known > 1 or head.first > head.top + 1 or not (is_narrow or is_title)):
+            best, most = head, known
+    return best or _find_unknown_head(rows)
 
 
-def _find_unknown_headings(rows: list[Row]) -> tuple[int, int, tuple[str, ...]] | None:
+def _find_unknown_head(rows: list[Row]) -> Head | None:
     """Return the row of text above the first amounts; a table may also have no headings."""
-    filled = list(map(_count_filled, rows))
+    filled = list(map(count_filled, rows))
     for at, row in enumerate(rows):
         if filled[at] > 1 and filled[at] * 2 > max(filled) and any(map(is_number, row)):
-            above = [one for one in range(at) if filled[one] * 2 > filled[at] and _is_text(rows[one])]
+            above = [one for one in range(at) if filled[one] * 2 > filled[at] and is_text(rows[one])]
             widest = max(reversed(above), key=filled.__getitem__, default=None)
-            return (at, 0, ()) if widest is None else (widest, 1, _get_texts(rows[widest]))
+            return Head(at, at, []) if widest is None else Head(widest, widest + 1, rows[widest])
     return None
-
-
-def _join(upper: Row, lower: Row, vocabulary: Vocabulary) -> tuple[str, ...] | None:
-    """Return two rows of headings as one; None if the lower one is data, or the upper one a title."""
-    has_gap = any(cell is not None and get_cell(upper, at) is None for at, cell in enumerate(lower))
-    if not has_gap or not _is_text(lower):
-        return None
-    joined, over, gained, kept = [], "", 0, 0
-    for at in range(max(len(upper), len(lower))):
-        own, under = show(get_cell(upper, at)), show(get_cell(lower, at))
-        over = own or (over if under else "")
-        both = (f"{over} {under}".strip(), f"{under} {over}".strip())
-        text = next((one for one in (*both, under) if vocabulary.find_meanings(one)), both[0])
-        is_known = bool(vocabulary.find_meanings(text))
-        gained += is_known and bool(under)
-        kept += is_known and text != under
-        joined.append(text)
-    return tuple(joined) if gained and kept else None
 
 
 def _get_texts(row: Row) -> tuple[str, ...]:
     return tuple(show(cell)[:200] for cell in row)
 
 
-def _is_text(row: Row) -> bool:
-    return not any(cell is not None and (is_number(cell) or read_day(cell, 2000)) for cell in row)
-
-
-def _count_filled(row: Row) -> int:
-    return len(row) - row.count(None)
-
-
-def _count_known(texts: tuple[str, ...], vocabulary: Vocabulary) -> int:
-    return sum(bool(text and vocabulary.find_meanings(text)) for text in texts)
+def _count_known(row: Row, vocabulary: Vocabulary) -> int:
+    return sum(map(vocabulary.is_heading, filter(None, _get_texts(row))))

@@ -1,9 +1,7 @@
 """Read a folder of old books, from its files to the control totals."""
 
-import gc
 from collections import Counter
-from collections.abc import Iterator, Mapping, Sequence
-from contextlib import contextmanager
+from collections.abc import Mapping, Sequence
 from datetime import date
 from pathlib import Path
 from typing import Final
@@ -22,7 +20,7 @@ from node.backoffice.importer.parsing.counted_cash import make_trial_balance
 from node.backoffice.importer.parsing.findings import Choice, Finding
 from node.backoffice.importer.parsing.holdings import add_holdings
 from node.backoffice.importer.parsing.input_files import load_sheets
-from node.backoffice.importer.parsing.layout import HEAD_ROWS, find_layouts
+from node.backoffice.importer.parsing.layout import find_layouts
 from node.backoffice.importer.parsing.loans import Loan, LoanBook
 from node.backoffice.importer.parsing.member_list import NAME_FIELDS, Person, Register, add_details
 from node.backoffice.importer.parsing.questions import Findings
@@ -42,7 +40,9 @@ from node.backoffice.importer.parsing.trial_balance import (
 from node.backoffice.importer.parsing.typed_table import Table
 from node.backoffice.importer.source_data import ImportOptions, OldAccount
 from node.common.i18n.message import _
+from node.common.process.garbage_collection import pause_collector
 from node.common.spreadsheets.cell_refs import CellRef
+from node.common.spreadsheets.headings import HEAD_ROWS_MAX
 
 MEMBERS_MAX: Final = 100_000
 LOANS_MAX: Final = 100_000
@@ -69,7 +69,7 @@ def read_books(folder: Path, given: ImportOptions, *, only: str | None = None) -
     Raises:
         OperationError: the folder, or a TOML file in it, cannot be read.
     """
-    with _pause_collector():
+    with pause_collector():
         inquiry = Findings(given, Vocabulary(folder, given), load_answers(folder))
         tables = select_tables(folder, inquiry, _WANTED[only] if only else tuple(Kind))
         register, of_rows = _read_members(inquiry, list(tables))
@@ -107,23 +107,11 @@ def list_named_days(folder: Path, today: date) -> list[set[date]]:
         OperationError: the folder cannot be read.
     """
     inquiry = Findings(ImportOptions(today, "", 0, 1), Vocabulary(folder), Answers())
-    sheets = load_sheets(folder, inquiry, HEAD_ROWS)
+    sheets = load_sheets(folder, inquiry, HEAD_ROWS_MAX)
     named = (
         layout.list_days(today.year) for sheet in sheets for layout in find_layouts(sheet, inquiry.vocabulary)
     )
     return list(filter(None, named))
-
-
-@contextmanager
-def _pause_collector() -> Iterator[None]:
-    """Keep the garbage collector from walking millions of cells again and again; none of them is garbage."""
-    was_enabled = gc.isenabled()
-    gc.disable()
-    try:
-        yield
-    finally:
-        if was_enabled:
-            gc.enable()
 
 
 def _of_kind(tables: Tables | Sequence[Table], *kinds: Kind) -> list[Table]:

@@ -82,6 +82,10 @@ class Vocabulary:
                 return tuple(named if named and named.field == one.field else one for one in known)
         return ()
 
+    def is_heading(self, text: str) -> bool:
+        """Return whether a text is a known heading."""
+        return bool(self.find_meanings(text[:200]))
+
     def is_known_in_full(self, heading: str, field: str) -> bool:
         """Return whether a heading is listed for a field with all its words, those in brackets too."""
         return any(one.field == field for one in self._headings.get(fold(heading), ()))

@@ -3,7 +3,6 @@
 import re
 from collections.abc import Sequence
 from dataclasses import dataclass, field
-from itertools import accumulate
 from typing import Final
 
 from node.backoffice.importer.parsing.account_classes import AccountClasses
@@ -22,7 +21,7 @@ from node.common.i18n.message import _
 from node.common.spreadsheets.headings import fold
 from node.common.spreadsheets.numbers import is_damaged, is_number
 from node.common.spreadsheets.sheets import UNCALCULATED, Row, format_row, get_cell, name_cell, show
-from node.common.spreadsheets.totals import is_sum
+from node.common.spreadsheets.totals import TOTAL_LABELS, Sums, is_sum
 
 _NUMBERS: Final = ("member.number", "loan.number", "account.code")
 _LABELS: Final = (
@@ -119,7 +118,7 @@ class _Sorter:
         self._headings = self._sheet.rows[layout.heading : layout.body.start]
         words = "|".join(
             r"[-\s]*".join(map(re.escape, one.replace(" ", "")))
-            for one in self._inquiry.vocabulary.words["total"]
+            for one in (*TOTAL_LABELS, *self._inquiry.vocabulary.words["total"])
         )
         self._is_total = re.compile(rf"(?i)\W*(?:{words})\W*").fullmatch
         self._has_total = re.compile(
@@ -287,20 +286,19 @@ def _compare_column(table: Table, rows: SortedRows, column: Column, parents: Seq
         return
     for at in parents:
         amounts[at] = 0
-    once = list(accumulate((amount or 0 for amount in amounts), initial=0))
+    starts = {*rows.totals.values(), *parents, *(at for at, _ in rows.headings)}
+    once, before = Sums(0, (amount or 0 for amount in amounts), starts), 0
     for number, at in rows.twice.items():
         amounts[at - 1] = (amounts[at - 1] or 0) + (aside[number] or 0)
-    twice = list(accumulate((amount or 0 for amount in amounts), initial=0))
-    starts = {0, *rows.totals.values(), *parents, *(at for at, _ in rows.headings)}
-    sums_once, sums_twice, before = {once[at] for at in starts}, {twice[at] for at in starts}, 0
+    twice = Sums(0, (amount or 0 for amount in amounts), starts)
     for number, above in rows.totals.items():
         end, total = above or len(amounts), aside[number]
-        rest, before = once[end] - (once[before] if before < end else 0), above
-        if total is None or total == rest or (total and once[end] - total in sums_once):
+        previous, before = before if before < end else 0, above
+        if total is None or once.is_total(total, previous, end):
             continue
         place = table.sheet.place(cells=(name_cell(column.index, number),))
         money = str if column.field == "shares.count" else table.inquiry.money
-        if rows.twice and twice[end] - total in sums_twice:
+        if rows.twice and twice.is_total(total, previous, end):
             text = _("this total counts a row twice")
             row, facts = (
                 table.sheet.place(rows=(number,)),
@@ -308,6 +306,7 @@ def _compare_column(table: Table, rows: SortedRows, column: Column, parents: Seq
             )
             table.inquiry.note("sum.differs", row, text, money(total), **facts)
         else:
+            rest = once.compute_page(previous, end)
             text = _(
                 "the stated total is {total}, but its rows add up to {rows}",
                 total=money(total),

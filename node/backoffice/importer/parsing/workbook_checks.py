@@ -3,10 +3,10 @@
 from typing import Final
 
 from node.backoffice.importer.parsing.findings import Choice, Finding
-from node.backoffice.importer.parsing.layout import HEAD_ROWS
 from node.backoffice.importer.parsing.questions import Findings
 from node.common.i18n.message import _
 from node.common.spreadsheets.cell_refs import CellRef
+from node.common.spreadsheets.headings import HEAD_ROWS_MAX
 from node.common.spreadsheets.sheets import Sheet, show
 
 BLANK_FORMULAS_MIN: Final = 2
@@ -52,7 +52,7 @@ def drop_lookup_sheets(file: str, sheets: list[Sheet], inquiry: Findings) -> lis
     others = [
         sheet
         for sheet in sheets
-        if not any(vocabulary.is_fineract([*map(show, row)]) for row in sheet.rows[:HEAD_ROWS])
+        if not any(vocabulary.is_fineract([*map(show, row)]) for row in sheet.rows[:HEAD_ROWS_MAX])
     ]
     names = [sheet.name for sheet in others if vocabulary.find_word("sheet", sheet.name) == "lookup"]
     if len(others) == len(sheets) or not names:

@@ -236,7 +236,7 @@ def _read_file(data: bytes, currency: Asset, columns: list[str]) -> list[Deducti
     lines = [_("row {row}: {why}", row=row, why=why) for row, why in problems[:PROBLEMS_SHOWN_MAX]]
     if len(problems) > PROBLEMS_SHOWN_MAX:
         lines.append(_("further bad rows: {n:,}", n=len(problems) - PROBLEMS_SHOWN_MAX))
-    if len(deductions) > SCHEDULE_ROWS_MAX or sum(one.amount for one in deductions) > AMOUNT_MAX:
+    if sum(one.amount for one in deductions) > AMOUNT_MAX:
         lines.append(
             _("a schedule has at most {n:,} rows, and a total that fits the books", n=SCHEDULE_ROWS_MAX)
         )

@@ -6,6 +6,7 @@ import openpyxl
 import pytest
 
 from node.backoffice.directory.items import STAFF_NUMBER_CHARS_MAX
+from node.backoffice.payroll import schedule_file
 from node.backoffice.payroll.schedule_file import read_schedule
 from node.backoffice.payroll.staff_numbers import fold_staff_number, read_entry
 from node.client.transactions import Asset
@@ -130,8 +131,10 @@ PARTS = (
         HEAD.replace("Amount", "Amount KES") + ROWS,
         HEAD + "T-0100,On leave,\n" + ROWS,
         HEAD + ROWS + "Jumla,,17700.50\n",
+        "Staff No,Name,ID No,Deductions\n,,,Loan,Savings,Shares\n" + PARTS.partition("\n")[2],
+        "Payroll,March\nNo,Staff No,Name,Code,Amount\n" + CODES.partition("\n")[2] + BO,
     ],
-    ids=["codes", "subtotals", "parts", "currency", "empty amount", "unknown total"],
+    ids=["codes", "subtotals", "parts", "currency", "empty amount", "unknown total", "two rows", "title"],
 )
 def test_the_schedules_that_employers_really_send(text, kind):
     assert read(save(text, kind)) == (DEDUCTED, {})
@@ -156,6 +159,18 @@ def test_rows_are_added_up_only_if_they_are_different_deductions_of_one_person(r
 def test_the_total_of_an_employee_is_no_further_deduction(label):
     rows = f"T1,Loan,100\nT1,Shares,100\nT1,Savings,200\nT1,{label},400\nT2,Loan,70\nT2,{label},70\n"
     assert read(f"Staff No,Code,Amount\n{rows}") == ([("T1", 400_00), ("T2", 70_00)], {})
+
+
+def test_a_second_row_of_headings_may_name_a_deduction_that_is_not_known():
+    with pytest.raises(Unreadable, match="may be a deduction too"):
+        read(save("Staff No,Deductions\n,Loan,Welfare\nT1,100,50\n", "xlsx"))
+
+
+def test_reading_ends_with_the_first_deduction_beyond_the_limit(monkeypatch):
+    monkeypatch.setattr(schedule_file, "SCHEDULE_ROWS_MAX", 2)
+    assert read(f"{CODES}{BO}4,T-0103,On leave,LOAN,0\n") == (DEDUCTED, {})
+    with pytest.raises(Unreadable, match="at most 2 rows"):
+        read(f"{CODES}{BO}4,T-0103,Chege,LOAN,5\n")
 
 
 def test_a_column_headed_deduction_may_hold_the_kinds_of_deduction():

@@ -41,6 +41,13 @@ def test_the_running_balance_decides_sides_that_no_word_tells(kind, step):
     assert list_entries(save("".join([head, *rows[::step]]), kind)) == [*BOTH, "2046-03-18 5.00"]
 
 
+@every_kind
+def test_headings_in_two_rows_may_be_repeated_on_each_page(kind):
+    head = "Date,Currency,Amount,,Balance\n,,Credit,Debit,\n"
+    table = f"{head}2046-03-16,EUR,100.00,,100.00\n{head}2046-03-17,EUR,,5.00,95.00\n"
+    assert list_entries(save(table, kind)) == BOTH
+
+
 def test_a_side_that_the_running_balance_leaves_open_is_not_guessed():
     assert "does not show whether 'Fee' means" in find_problem(SIDES.format("Type", "Fee", "Debit"))
     one_day = "Date,Amount,Dr/Cr,Balance\n2046-03-16,5.00,X,10.00\n2046-03-16,5.00,X,15.00\n"

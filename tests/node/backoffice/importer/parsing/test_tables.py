@@ -7,6 +7,7 @@ import pytest
 
 from node.backoffice.importer.source_data import OldDeposit, OldStanding, Particulars
 from node.common.errors import OperationError
+from node.common.spreadsheets.headings import HEAD_ROWS_MAX
 from tests.node.backoffice.importer.parsing.folders import MEMBERS, found, is_open, write_xlsx
 
 SWAHILI = """
@@ -108,6 +109,20 @@ def test_two_tables_below_each_other(folder):
     balance = "\nTrial balance\nAccount,Debit,Credit\nCash,8900.50,\nShares,,1600\nSavings,,7300.50\n"
     reading = folder.read(books=MEMBERS + balance)
     assert ([table.kind for table in reading.tables], is_open(reading)) == (["members", "accounts"], [])
+
+
+def test_the_headings_may_follow_as_long_a_title_as_in_any_other_table(folder):
+    reading = folder.read("members", m="A title\n" * (HEAD_ROWS_MAX - 1) + MEMBERS)
+    assert (is_open(reading), reading.totals["savings"]) == ([], 730_050)
+
+
+@pytest.mark.parametrize("count", [25, 40])
+def test_a_table_is_not_the_title_of_one_with_more_known_headings(folder, count):
+    savings = "Name,Savings\n" + "".join(f"Member {'a' * n}x,1\n" for n in range(count))
+    reading = folder.read(
+        books=f"{savings}\nCode,Account,Debit,Credit\n1,Cash,{count},\n2,Savings,,{count}\n"
+    )
+    assert [table.kind for table in reading.tables] == ["savings", "accounts"]
 
 
 def test_a_table_of_another_day_is_left_out_and_a_hidden_one_is_read(folder):

@@ -207,8 +207,11 @@ def _send_sms(gateway: SmsGateway, letter: Notification, before_handing_over: Ca
     with _request(url, gateway.tls, body, headers, before_handing_over) as response:
         if response.status == HTTPStatus.GATEWAY_TIMEOUT:
             raise Undelivered("HTTP 504", Outcome.UNKNOWN)
-        _check_response(gateway.url, response)  # No status tells a bad number from an empty account.
-        answer = response.read(ANSWER_BYTES_MAX) if gateway.accepted else b""
+        is_read = gateway.invalid_number or (gateway.accepted and response.status // 100 == 2)
+        answer = response.read(ANSWER_BYTES_MAX) if is_read else b""
+        if gateway.is_number_refused(answer):  # No status tells a bad number from an empty account.
+            raise Undelivered(_("no valid phone number"), Outcome.REFUSED, is_bad_address=True)
+        _check_response(gateway.url, response)
     if not gateway.is_accepted(answer):
         raise Undelivered(_("the answer lacks the text of `accepted`"))
 

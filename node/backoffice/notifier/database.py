@@ -12,7 +12,7 @@ from collections.abc import Callable, Collection, Iterable, Iterator
 from contextlib import ExitStack, closing, contextmanager, suppress
 from enum import IntEnum, StrEnum
 from pathlib import Path
-from typing import Any, Final, NamedTuple
+from typing import Any, Final, NamedTuple, TypeAlias
 
 from node.backoffice.notifier.templates import Notification
 from node.common.errors import OperationError, disk_errors
@@ -101,6 +101,10 @@ class Rank(IntEnum):
     """A limit is crossed."""
     NOW = 2
     BY_A_DAY = 3
+
+
+ListPaused: TypeAlias = Callable[[Rank, bool], Collection[str]]
+"""Lists the channels that take no letter of a rank now, and is told whether that letter is still untried."""
 
 
 class Staleness(IntEnum):
@@ -311,14 +315,14 @@ class NoticeBook:
         self.db.execute("DELETE FROM matters WHERE expires <= ?", (now,))
 
     def find_next(
-        self, now: int, last: Rank, list_paused: Callable[[Rank], Collection[str]], doubted: Collection[str]
+        self, now: int, last: Rank, list_paused: ListPaused, doubted: Collection[str]
     ) -> Waiting | None:
         """Return the matter that is next, of those up to a rank on a channel that is not paused for them.
 
         Args:
             doubted: the channels on which fewer tries count for more than the rank.
         """
-        firsts = [self._find_first(now, rank, list_paused(rank)) for rank in map(Rank, range(last + 1))]
+        firsts = [self._find_first(now, rank, list_paused) for rank in map(Rank, range(last + 1))]
         rows = [row for row in firsts if row is not None]
         if not rows:
             return None
@@ -328,14 +332,15 @@ class NoticeBook:
             raise _damaged(account, _("the key does not decrypt its address"))
         return Waiting(account, name, letter)
 
-    def _find_first(self, now: int, rank: Rank, paused: Collection[str]) -> Any:
+    def _find_first(self, now: int, rank: Rank, list_paused: ListPaused) -> Any:
         """Return the least tried matter of a rank that is due. The first query needs no sorting."""
-        query = (
-            "SELECT account, name, box, channel, tries FROM matters WHERE state = 'waiting' AND rank = ? "
-            f"AND time <= ? AND channel NOT IN ({', '.join('?' * len(paused))}) "
-        )
-        for order in ("AND tries = 0 ORDER BY time", "ORDER BY tries, time"):
-            if row := self.db.execute(f"{query}{order} LIMIT 1", (rank, now, *paused)).fetchone():
+        for is_untried, order in ((True, "AND tries = 0 ORDER BY time"), (False, "ORDER BY tries, time")):
+            paused = list_paused(rank, is_untried)
+            query = (
+                "SELECT account, name, box, channel, tries FROM matters WHERE state = 'waiting' AND rank = ? "
+                f"AND time <= ? AND channel NOT IN ({', '.join('?' * len(paused))}) {order} LIMIT 1"
+            )
+            if row := self.db.execute(query, (rank, now, *paused)).fetchone():
                 return row
         return None
 

@@ -179,9 +179,10 @@ class Notifier:
         names = book.list_waiting(waiting.account)
         return not names or self._send(waiting.account, names, self._write(subscriber, names, items))
 
-    def _list_paused(self, rank: Rank) -> list[str]:
+    def _list_paused(self, rank: Rank, is_untried: bool) -> list[str]:
         """List the channels that take no letter of a rank now."""
-        paused, sms = outages.list_paused(self._book, self._sender.now), self._settings.sms
+        is_new_warning, sms = is_untried and rank is Rank.URGENT, self._settings.sms
+        paused = outages.list_paused(self._book, self._sender.now, is_new_warning=is_new_warning)
         day, count = self._book.get_sms_count()
         if sms and day == self._sender.today and count >= sms.get_allowance(is_urgent=rank is Rank.URGENT):
             paused.append("sms")

@@ -6,10 +6,12 @@ import msgspec
 
 from node.backoffice.notifier.channels import Outcome, Undelivered
 from node.backoffice.notifier.database import NoticeBook
-from node.common.outages import FOREVER, Outage, add_failure, end_pause
+from node.common.outages import FOREVER, Outage, add_failure, compute_retry_delay, end_pause
 from node.common.service_health import Failing
 
 _NOTE: Final = "outages"
+_ASKED: Final = "asked"
+"""The cause of a pause that the server has asked for."""
 
 
 def load_outages(book: NoticeBook) -> dict[str, Outage]:
@@ -27,13 +29,24 @@ def record_outcome(book: NoticeBook, channel: str, failure: Undelivered | None, 
     if failure is None:
         outages.pop(channel, None)
     elif failure.outcome is not Outcome.REFUSED:
-        outages[channel] = add_failure(outages.get(channel), str(failure), now, failure.wait_seconds)
+        cause = _ASKED if failure.wait_seconds else ""
+        outages[channel] = add_failure(outages.get(channel), str(failure), now, failure.wait_seconds, cause)
     _save(book, outages)
 
 
-def list_paused(book: NoticeBook, now: int) -> list[str]:
-    """List the channels that get no attempt now."""
-    return [channel for channel, outage in load_outages(book).items() if now < outage.paused_until]
+def list_paused(book: NoticeBook, now: int, *, is_new_warning: bool) -> list[str]:
+    """List the channels that get no attempt now.
+
+    A warning that has not been tried waits only for the shortest pause, unless the server has asked for more.
+    What seems to be an outage may be no more than another member's bad address.
+    """
+
+    def compute_end(outage: Outage) -> int:
+        if not is_new_warning or outage.cause == _ASKED or not outage.pauses:
+            return outage.paused_until
+        return outage.paused_until - compute_retry_delay(outage.pauses - 1) + compute_retry_delay(0)
+
+    return [channel for channel, outage in load_outages(book).items() if now < compute_end(outage)]
 
 
 def list_doubted(book: NoticeBook) -> list[str]:

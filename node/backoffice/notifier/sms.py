@@ -25,7 +25,7 @@ _RESERVE_DIVISOR: Final = 10
 """A tenth of a day's messages is kept for urgent ones, so that reminders cannot crowd out a warning."""
 _CONTENT_TYPES: Final = {"form": "application/x-www-form-urlencoded", "json": "application/json", "query": ""}
 SMS_KEYS: Final = (
-    *("url", "country", *_CONTENT_TYPES, "accepted", "trust_status"),
+    *("url", "country", *_CONTENT_TYPES, "accepted", "trust_status", "invalid_number"),
     *("headers_file", "secret_file", "ca_file", "maximum_a_day"),
 )
 _PLACEHOLDER: Final = re.compile(r"\{(\w+)\}")
@@ -50,6 +50,7 @@ class SmsGateway:
         fields: with placeholders in their texts.
         accepted: what the answer must contain; empty: only its status is read.
         trusts_status: the operator has stated that a status of 2xx is enough.
+        invalid_number: what an answer contains if the number does not exist; empty: none tells that.
     """
 
     url: SplitResult
@@ -59,6 +60,7 @@ class SmsGateway:
     fields: Mapping[str, Any]
     accepted: str
     trusts_status: bool
+    invalid_number: str
     maximum_a_day: int
     headers: Mapping[str, str] = field(repr=False)
     secret: str = field(repr=False)
@@ -98,8 +100,20 @@ class SmsGateway:
         return self.url, body.encode(), {**content_type, **self.headers}
 
     def is_accepted(self, answer: bytes) -> bool:
-        """Return whether an answer has the expected text, however the gateway spaces its JSON."""
-        return b"".join(self.accepted.encode().split()) in b"".join(answer.split())
+        """Return whether an answer has the expected text."""
+        return _contains(answer, self.accepted)
+
+    def is_number_refused(self, answer: bytes) -> bool:
+        """Return whether an answer says that the number does not exist. Acceptance counts for more."""
+        is_confirmed = bool(self.accepted) and self.is_accepted(answer)
+        return (
+            bool(self.invalid_number.strip()) and _contains(answer, self.invalid_number) and not is_confirmed
+        )
+
+
+def _contains(answer: bytes, text: str) -> bool:
+    """Return whether an answer has a text, however the gateway spaces its JSON."""
+    return b"".join(text.encode().split()) in b"".join(answer.split())
 
 
 def _fill(template: Any, values: Mapping[str, str]) -> Any:
@@ -155,6 +169,7 @@ def read_sms_gateway(table: SettingsTable) -> SmsGateway:
         table.values[encodings[0]],
         table.text("accepted", ""),
         trusts_status,
+        table.text("invalid_number", ""),
         table.number("maximum_a_day", MESSAGES_A_DAY, MESSAGES_A_DAY_MAX),
         _read_headers(table) if "headers_file" in table.values else {},
         table.secret("secret_file") if "secret" in placeholders else "",

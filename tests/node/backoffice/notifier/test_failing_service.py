@@ -76,6 +76,36 @@ def test_an_empty_sms_account_keeps_the_queue_and_gets_one_attempt(post: Post) -
     assert sorted(one["to"] for one in take(post.hook)) == ["+254700000001", "+254700000002"]
 
 
+def test_a_number_that_the_gateway_calls_invalid_is_suspended_and_pauses_nothing(post: Post) -> None:
+    post.start(write_table(post.hook.server_port, FORM + ACCEPTED + '\ninvalid_number = "InvalidPhone"'))
+    post.work()
+    post.act("fay notify on sms 0700000001", "gus notify on sms 0700000002", PAYMENT)
+    for post.hook.status in (201, 400):
+        post.hook.answer = b'{"status":"InvalidPhoneNumber"}'
+        post.work()
+    assert len(take(post.hook)) == len(post.book.list_suspended()) == 2
+    assert post.notifier.check_health().failing == ()
+    assert not post.notifier._settings.sms.is_number_refused(b"Success: 1, InvalidPhone: 0")
+
+
+@pytest.mark.parametrize(("retry_after", "count"), [({}, 1), ({"Retry-After": "3600"}, 0)])
+def test_a_new_warning_waits_a_minute_unless_the_server_has_asked_for_more(
+    post: Post, retry_after: dict[str, str], count: int
+) -> None:
+    post.start(write_table(post.hook.server_port, FORM + ACCEPTED))
+    post.work()
+    post.act("fay notify on sms 0700000001", "cy notify on sms 0700000003", PAYMENT)
+    post.hook.status, post.hook.answer_headers = 400, retry_after
+    for seconds in (0, 3_600, 3_600, 3_600):
+        post.work(seconds)
+    assert len(take(post.hook)) == 4
+    post.hook.status, post.hook.answer = 201, b"Success"
+    start_takeover(post)
+    assert post.work() == take(post.hook) == []
+    post.work(60)
+    assert [one["to"] for one in take(post.hook)] == ["+254700000003"] * count
+
+
 def test_a_warning_that_the_server_dislikes_holds_up_nothing_and_stays_an_alert(post: Post) -> None:
     post.subscribe("cy", "fay")
     post.box.replies["cy@members.test"] = "550 5.7.1 not to this domain"

@@ -11,7 +11,7 @@ Questions are asked one at a time too, since each of them carries the password.
 
 from collections.abc import Iterator
 from contextlib import contextmanager
-from typing import Final
+from typing import Final, TypeAlias
 
 from node.backoffice.connectors.chain import Chain, describe_refusal, to_decimal
 from node.backoffice.connectors.database import ConnectorBook, Progress, Service, Stage
@@ -41,6 +41,8 @@ ASK_SECONDS: Final = (60, 5 * 60, 15 * 60, 3_600)
 REFUSED_SECONDS: Final = 60
 """After so long, a pay-out that the chain has refused is tried again."""
 
+_Question: TypeAlias = tuple[Payout, Progress]
+
 
 class PayoutSender:
     """Takes each pay-out of a linked account one step further.
@@ -52,7 +54,6 @@ class PayoutSender:
     def __init__(self, connector: PayingConnector, book: ConnectorBook, chain: Chain) -> None:
         self._connector, self._book, self._chain = connector, book, chain
         self._refused: dict[int, tuple[int, str]] = {}
-        self._questions: list[tuple[Payout, Progress]] = []
         self.awaits_result = False
 
     def advance(self, work: ConnectorWork, now: int) -> dict[str, str]:
@@ -61,20 +62,22 @@ class PayoutSender:
         book.keep_payouts({one.id for one in work.payouts})
         self._refused = {n: one for n, one in self._refused.items() if n in listed and now < one[0]}
         queue, is_in_flight = list[ConnectorPayout](), False
-        self._questions = []
+        questions = list[_Question]()
         for one in work.payouts:
             progress = None if one.state == "ready" else book.open_payout(one.id, Stage.UNKNOWN)
             if one.payout in self._refused:
                 continue
             with self._noting_refusal(one, now):
-                if progress is not None and not _is_unsent(one, progress):
-                    is_in_flight |= self._follow(work, one, progress, now)
+                if progress is not None and progress.stage is Stage.ACCEPTED and now < progress.ask_at:
+                    is_in_flight = True
+                elif progress is not None and not _is_unsent(one, progress):
+                    questions += self._follow(work, one, progress, now)
                 elif one.phone:
                     queue.append(one)
                 else:
                     why = _("this node's member directory does not have its destination.")
                     self._refused[one.payout] = (now, str(why))
-        is_question_waiting = self._ask_next(now)
+        is_question_waiting = self._ask_next(questions, now)
         while queue and not is_in_flight and not book.is_paused(Service.PAYOUTS, now):
             one = queue.pop(0)
             with self._noting_refusal(one, now):
@@ -119,13 +122,13 @@ class PayoutSender:
         record_outcome(book, payout, outcome, now)
         return True
 
-    def _follow(self, work: ConnectorWork, one: ConnectorPayout, progress: Progress, now: int) -> bool:
-        """Report on a sent pay-out, and note if a question is due; returns whether its result is awaited."""
+    def _follow(
+        self, work: ConnectorWork, one: ConnectorPayout, progress: Progress, now: int
+    ) -> list[_Question]:
+        """Report on a sent pay-out whose result is no longer awaited; returns a question if one is due."""
         payout = _describe(work, one)._replace(destination="")
         if progress.stage is Stage.REFUSED:
             self._report(work.account, payout, PayoutReport.FAILED)
-        elif progress.stage is Stage.ACCEPTED and now < progress.ask_at:
-            return True
         elif progress.stage is not Stage.PAID and _is_in_doubt(one, progress, now):
             if progress.stage is Stage.ACCEPTED:
                 record_outcome(self._book, payout, Outcome(Status.UNKNOWN), now)
@@ -134,19 +137,19 @@ class PayoutSender:
             if progress.stage is not Stage.UNKNOWN:
                 self._book.move_payout(payout.id, progress.stage, Stage.UNKNOWN, 0)
             if not progress.questions or now >= progress.ask_at:
-                self._questions.append((payout, progress))
-        return False
+                return [(payout, progress)]
+        return []
 
-    def _ask_next(self, now: int) -> bool:
+    def _ask_next(self, questions: list[_Question], now: int) -> bool:
         """Ask the question that has been due for longest; returns whether another waits for an answer."""
         book = self._book
         if book.awaits_answer(now):  # This comes first, since an answer ends it only after saving its pause.
-            return bool(self._questions)
+            return bool(questions)
         outage = book.find_outage(Service.PAYOUTS)
         is_locked_out = outage is not None and outage.cause == "credentials" and now < outage.paused_until
-        if not self._questions or is_locked_out or book.is_paused(Service.STATUS, now):
+        if not questions or is_locked_out or book.is_paused(Service.STATUS, now):
             return False
-        payout, progress = min(self._questions, key=lambda one: one[1].ask_at if one[1].questions else 0)
+        payout, progress = min(questions, key=lambda one: one[1].ask_at if one[1].questions else 0)
         book.note_question(payout.id, now + ASK_SECONDS[min(progress.questions, len(ASK_SECONDS) - 1)])
         book.await_answer(now + ASK_SECONDS[0])
         try:
@@ -157,7 +160,7 @@ class PayoutSender:
             book.await_answer(0)
             return False
         book.put_outage(Service.STATUS, None)
-        return len(self._questions) > 1
+        return len(questions) > 1
 
     def _report(self, account: int, payout: Payout, report: int) -> None:
         self._chain.run(report_payout.instruction(account, payout.number, report, b""))

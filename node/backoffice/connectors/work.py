@@ -6,6 +6,11 @@ import msgspec
 
 PAYOUTS_MAX: Final = 100
 """New pay-outs in one answer. Those that the connector has already sent are always listed."""
+FAILED_PAYOUTS_MAX: Final = 3
+"""After so many failures since the last statement, a member's requests wait for officers.
+
+Each failure uses up limits of the connector, which all members share.
+"""
 ASKED_ENTRIES_MAX: Final = 200
 """Entries about which one call asks."""
 

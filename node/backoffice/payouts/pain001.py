@@ -77,7 +77,7 @@ def _check_order(order: Order) -> None:
 
 
 def _is_sepa(order: Order, transfer: Transfer) -> bool:
-    return all(is_sepa(order.asset.symbol, one) for one in (order.payer.number, transfer.destination.number))
+    return is_sepa(order.asset.symbol, order.payer.number, transfer.destination.number)
 
 
 def _write_text(text: str, length_max: int, what: Message, *, for_sepa: bool) -> str:

@@ -36,9 +36,12 @@ _MPESA_SHILLINGS: Final = (10, 250_000)
 """The smallest and the largest payment that M-Pesa makes to a customer."""
 
 
-def is_sepa(symbol: str, number: str) -> bool:
-    """Return whether a payment in a currency, to or from an account, can be a SEPA credit transfer."""
-    return symbol == "EUR" and is_iban(number) and number[:2] in f"{_EEA} {_OUTSIDE_EEA}"
+def is_sepa(symbol: str, *numbers: str) -> bool:
+    """Return whether a payment in a currency is a SEPA credit transfer, as far as its known accounts tell.
+
+    The ledger has only a digest of the co-op's own number, so that is unknown until a file is written.
+    """
+    return symbol == "EUR" and all(is_iban(one) and one[:2] in f"{_EEA} {_OUTSIDE_EEA}" for one in numbers)
 
 
 def is_in_eea(iban: str) -> bool:

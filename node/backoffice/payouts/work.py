@@ -39,7 +39,7 @@ class Line:
     Attributes:
         destination: None unless the directory has the details whose digest the member signed.
         is_ready: it has not been sent, and nothing stands in the way of sending it.
-        is_sepa: it is a SEPA credit transfer. These go into batches of their own.
+        is_sepa: it is a SEPA credit transfer if the co-op pays from an IBAN of SEPA. These are batched apart.
         can_fail: two officers can declare now that it has failed.
         failure: the request that declares so, while it waits for approval.
         debit: an unexplained debit that has its amount, or that of its batch.
@@ -119,6 +119,8 @@ def list_work(view: View, files: Files | None, now: int, utc_offset_seconds: int
     batches |= {n: get_payout_batch(view, n) for n in {row.batch for _, row in under_way} if n}
     batched = {number for batch in batches.values() for number in batch.payouts}
     loose = [(number, row) for number, row in under_way if number not in batched]
+    accounts = list(ACCOUNTS.scan(view))
+    assets = {linked.terms.asset: read_asset(view, linked.terms.asset) for _, linked in accounts}
 
     def read_line(number: int, row: Payout, terms: AccountTerms) -> Line:
         destination, newest = (
@@ -130,7 +132,7 @@ def list_work(view: View, files: Files | None, now: int, utc_offset_seconds: int
         has_debit = row.state in AWAITING_BANK and (debit is not None or has_held_debit(view, row))
         is_lost = row.state in AWAITING_BANK and is_overdue and not has_debit
         can_fail = row.state == PayoutState.APPROVED or is_lost
-        asset = read_asset(view, row.asset)
+        asset = assets[terms.asset]
         is_reachable = destination is not None and not find_payout_obstacle(destination, asset, row.amount)
         is_ready = is_reachable and is_payable(view, row, terms, now)
         by_sepa = destination is not None and is_sepa(asset.symbol, destination.number)
@@ -138,7 +140,7 @@ def list_work(view: View, files: Files | None, now: int, utc_offset_seconds: int
         return Line(number, row, destination, is_ready, by_sepa, can_fail, failure, debit, has_debit)
 
     found = []
-    for key, linked in ACCOUNTS.scan(view):
+    for key, linked in accounts:
         (account,), terms = ACCOUNTS.parts(key), linked.terms
         requests = [
             read_line(number, row, terms)

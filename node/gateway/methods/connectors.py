@@ -4,11 +4,13 @@ from typing import Annotated, Any, Final, Literal
 
 import msgspec
 
+from node.backoffice.bank.periods import find_reconciled_day
 from node.backoffice.bank.targets import write_reference
 from node.backoffice.connectors.booked import find_booked, identify_payout
 from node.backoffice.connectors.pauses import PAUSES, Cause
 from node.backoffice.connectors.work import (
     ASKED_ENTRIES_MAX,
+    FAILED_PAYOUTS_MAX,
     PAYOUTS_MAX,
     BookedEntry,
     ConnectorPayout,
@@ -35,7 +37,14 @@ from protocol.contracts.assets.records import get_asset
 from protocol.contracts.bank.connector_payouts import compute_sending_limit
 from protocol.contracts.bank.connector_records import CONNECTORS, SENT_PAYOUTS, Connector
 from protocol.contracts.bank.connectors import list_held
-from protocol.contracts.bank.payout_records import Payout, PayoutState, list_under_way
+from protocol.contracts.bank.payout_records import (
+    BY_OWNER,
+    PAYOUTS,
+    Payout,
+    PayoutState,
+    get_payout,
+    list_under_way,
+)
 from protocol.contracts.bank.payouts import is_payable
 from protocol.contracts.bank.records import ACCOUNTS, AccountKind, AccountTerms, Row, get_linked
 from protocol.contracts.bank.references import Reference, parse_reference
@@ -141,6 +150,16 @@ def _find_phone(files: Files | None, payout: Payout) -> str:
     return signed[0].number if signed else ""
 
 
+def _is_left_to_officers(call: Call, view: View, account: int, payout: Payout) -> bool:
+    """Return whether a request needs an approval, because too many of its member's pay-outs have failed."""
+    if payout.state != PayoutState.REQUESTED:
+        return False
+    reconciled, offset = find_reconciled_day(view, account), call.facts.genesis.utc_offset_seconds
+    own = (get_payout(view, number) for __, number in PAYOUTS.scan_index(view, BY_OWNER, payout.owner))
+    failed = [one for one in own if one.state == PayoutState.FAILED and one.account == account]
+    return sum(compute_day(one.changed, offset) > reconciled for one in failed) >= FAILED_PAYOUTS_MAX
+
+
 def _list_payouts(
     call: Call, view: View, account: int, terms: AccountTerms, sent_today: int
 ) -> list[tuple[Address, ConnectorPayout]]:
@@ -172,6 +191,7 @@ def _list_payouts(
             and payout.account in (0, account)
             and payout.amount <= compute_sending_limit(payout, terms, sent_today)
             and is_payable(view, payout, terms, call.now())
+            and not _is_left_to_officers(call, view, account, payout)
         ):
             ready.append((payout.owner, describe(number, payout, "ready", "")))
     return [*sent, *ready]

@@ -41,7 +41,7 @@ class PayoutApproval(Form):
 class PayoutLine(PayoutSummary):
     """A pay-out under way. `isReady`: it can be sent. `canFail`: two officers can declare it failed.
 
-    `isSepa`: it is a SEPA credit transfer, which should share a batch only with others.
+    `isSepa`: it is in euros to an IBAN of SEPA, and should share a batch only with others that are.
     `debit` is an open item that has its amount, or that of its batch. `hasDebit`: there is one, or a
     connector's debit of its amount waits for a treasurer.
     """

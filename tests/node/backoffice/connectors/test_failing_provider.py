@@ -7,11 +7,14 @@ import pytest
 
 from node.backoffice.connectors.payouts import RESULT_SECONDS
 from node.backoffice.connectors.runner import _POLL_PAUSES_MAX
+from node.backoffice.connectors.work import FAILED_PAYOUTS_MAX
 from node.common.outages import compute_retry_delay
 from node.common.service_health import CONNECTOR_FAILING_SECONDS, list_connector_warnings
 from protocol.contracts.bank.references import format_reference
 from tests.node.backoffice.connectors.daraja import B2C, PULL, STATUS, Plan
 from tests.node.backoffice.connectors.mobile_money_day import (
+    BOOKKEEPER,
+    PAYBILL,
     TREASURER,
     free,
     phone_of,
@@ -19,7 +22,9 @@ from tests.node.backoffice.connectors.mobile_money_day import (
     state_of,
     withdraw,
 )
-from tests.protocol.founded import DAY
+from tests.node.backoffice.connectors.statements import Line, import_statement, record_payouts
+from tests.protocol.founded import DAY, c
+from tests.protocol.ledger_world import person
 
 PAYER = format_reference("M", 34)
 
@@ -174,6 +179,29 @@ def test_a_refusal_that_concerns_the_member_pauses_nothing(machine):
     withdraw_three(machine.town.coop)
     settle(machine)
     assert list_states(machine.town.coop) == ["failed", "paid", "paid"]
+
+
+def test_a_member_whose_pay_outs_keep_failing_leaves_the_limits_to_the_others(machine):
+    coop, daraja = machine.town.coop, machine.daraja
+    lines = record_payouts(daraja, coop)
+    daraja.pay_in("XCC0000001", "50", PAYER)
+    lines.append(Line("XCC0000001", coop.time, 50, PAYER))
+    for _ in range(FAILED_PAYOUTS_MAX):
+        daraja.plans.append(Plan(2040))
+        payout = withdraw(coop, 33, "100")
+        settle(machine)
+        assert state_of(coop, payout) == "failed"
+    payouts = [withdraw(coop, 33, "100"), withdraw(coop, 33, "200"), withdraw(coop, 34, "50")]
+    settle(machine)
+    assert [state_of(coop, one) for one in payouts] == ["requested", "requested", "paid"]
+    batch = coop.do(person(BOOKKEEPER), c("bank.make_payout_batch", PAYBILL, (payouts[0],)))
+    coop.file(person(BOOKKEEPER), [person(TREASURER)], c("bank.approve_payout_batch", batch, 1, 100_00))
+    wait(machine, 60)
+    wait(machine, DAY)
+    assert [state_of(coop, one) for one in payouts[:2]] == ["paid", "requested"]
+    import_statement(machine.town, lines)
+    settle(machine)
+    assert state_of(coop, payouts[1]) == "paid"
 
 
 @pytest.mark.parametrize(

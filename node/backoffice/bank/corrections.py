@@ -1,6 +1,6 @@
 """From the discrepancies of a download to the calls that move or withdraw the posted entries."""
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable
 from itertools import chain, islice
 from typing import Final
 
@@ -69,29 +69,30 @@ def _list_returns(view: View, number: int, debit: Item) -> list[tuple[int, Item]
     """List the credits by which the bank has returned the pay-outs of a debit."""
     if debit.left >= 0 or debit.target.kind not in _PAYOUT_KINDS:
         return []
-    returned = {n for n, row in list_named(view, debit.target) if row.state == PayoutState.RETURNED}
-    return [
-        (at, item)
-        for at, item in (_walk_from(view, number) if returned else ())
-        if item.left > 0
-        and item.target.kind in _PAYOUT_KINDS
-        and any(n in returned for n, __ in list_named(view, item.target))
-    ]
+    named = list_named(view, debit.target)
+    returned = {n: row.amount for n, row in named if row.state == PayoutState.RETURNED}
+
+    def is_return(item: Item) -> bool:
+        is_credit = item.left > 0 and item.target.kind in _PAYOUT_KINDS
+        return is_credit and any(n in returned for n, __ in list_named(view, item.target))
+
+    return _collect(view, number, sum(returned.values()), is_return)
 
 
 def _list_settling(view: View, number: int, settled: int) -> list[tuple[int, Item]]:
     """List the items that have reversed or cleared so much of an item."""
-    found = []
-    for at, item in _walk_from(view, number) if settled else ():
-        if item.other == number and item.left:
-            found.append((at, item))
-            if (settled := settled - abs(item.left)) <= 0:
+    return _collect(view, number, settled, lambda item: item.other == number and item.left != 0)
+
+
+def _collect(view: View, number: int, amount: int, fits: Callable[[Item], bool]) -> list[tuple[int, Item]]:
+    """List fitting items until they make up an amount. No index leads to them, but they follow this item.
+
+    The earlier items come last, for one that waited in suspense and was assigned afterwards.
+    """
+    found, earlier = [], islice(ITEMS.scan(view), number - 1)
+    for key, item in chain(ITEMS.scan(view, start=ITEMS.key(number)), earlier) if amount else ():
+        if fits(item):
+            found.append((ITEMS.parts(key)[0], item))
+            if (amount := amount - abs(item.left)) <= 0:
                 break
     return found
-
-
-def _walk_from(view: View, number: int) -> Iterator[tuple[int, Item]]:
-    """Yield all items, the later ones first. No index leads to what is sought here, as this is rare."""
-    earlier = islice(ITEMS.scan(view), number - 1)
-    for key, item in chain(ITEMS.scan(view, start=ITEMS.key(number)), earlier):
-        yield ITEMS.parts(key)[0], item

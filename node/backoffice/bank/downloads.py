@@ -207,7 +207,7 @@ def _join_by_receipt(runs: Iterable[Run]) -> list[Piece]:
 
 
 def _add_details(entries: list[Piece], notified: list[Piece]) -> list[Piece]:
-    """Give entries the parts and references that a notification has for them, where it is clear which."""
+    """Give entries the parts, references or text of a notification, where it is clear which."""
     if not notified:
         return entries
     details, groups = (
@@ -225,6 +225,8 @@ def _add_details(entries: list[Piece], notified: list[Piece]) -> list[Piece]:
             found = [one for one in found if is_unique and one.receipt and one.receipt == entry.receipt]
         if len(found) != 1 or entry.parts:
             return entry
+        if not (found[0].parts or found[0].references or entry.references):
+            return replace(entry, text=f"{found[0].text} {entry.text}".strip())  # It shows who has paid.
         return replace(entry, parts=found[0].parts, references=entry.references or found[0].references)
 
     return list(map(complete, entries))

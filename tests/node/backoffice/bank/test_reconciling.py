@@ -19,15 +19,25 @@ from protocol.contracts.bank.records import REVERSAL_DAYS_MAX, Row, Target, Targ
 from protocol.contracts.bank.references import format_reference
 from protocol.contracts.ledger.chart import Chart
 from protocol.vm.records import replace, to_value
-from tests.node.backoffice.bank.simulated.downloads import NUMBER, WRITERS, cut_days
-from tests.node.backoffice.bank.simulated.model import Payment
-from tests.node.backoffice.bank.simulated.months import open_office
+from tests.node.backoffice.bank.simulated.downloads import NUMBER, WRITERS, Cut, cut_days
+from tests.node.backoffice.bank.simulated.model import Payment, name_of
+from tests.node.backoffice.bank.simulated.months import PROVIDERS, open_office
+from tests.node.client.statements.written import write_workbook
 from tests.protocol.contracts.bank.banked import import_rows
 from tests.protocol.founded import DAY, c
 from tests.protocol.ledger_world import person
 
-BANKS = ("csv", "xlsx", "mt940", "camt", "ofx")
-in_banks, in_all = (pytest.mark.parametrize("form", forms) for forms in (BANKS, (*BANKS, "mpesa")))
+RARE = ("xls", "wechat", "alipay")
+"""These share most of their code with another format, so they are in the long tier."""
+
+
+def in_formats(*, without=()):
+    forms = [one for one in WRITERS if one not in without]
+    marked = [pytest.param(one, marks=[pytest.mark.slow] * (one in RARE)) for one in forms]
+    return pytest.mark.parametrize("form", marked)
+
+
+in_banks, in_all = in_formats(without=PROVIDERS), in_formats()
 
 
 class Scene:
@@ -94,7 +104,9 @@ class Scene:
 
 
 @in_all
-def test_overlapping_downloads_of_a_swept_account_credit_each_payment_once(form):
+def test_overlapping_downloads_of_a_swept_account_credit_each_payment_once(form, monkeypatch):
+    # An MT940 file has one statement of the whole period here, since equal daily ones are simply dropped.
+    monkeypatch.setattr(Cut, "split_days", lambda cut: [cut])
     scene = Scene(form)
     for day, amount in enumerate((100, 700, 300)):
         scene.pay(day + 1, day, amount, is_swept=True)
@@ -170,7 +182,7 @@ def test_an_ofx_balance_of_a_later_day_is_no_closing_balance():
     assert scene.post((1, 3)).statement.closing == 300_00
 
 
-@in_all
+@in_formats(without=("mt940", "wechat", "alipay"))  # These have only booked entries.
 def test_an_entry_that_is_not_booked_is_not_credited(form):
     scene = Scene(form)
     scene.pay(1, 0, 100)
@@ -194,6 +206,45 @@ def test_the_statements_of_other_accounts_in_a_file_are_left_out_and_named(form)
     with pytest.raises(RpcFailure, match="several accounts"):
         data = both.replace("USD", "KES").replace("200.", "100.").encode()
         read_files([data], Options(), account._replace(numbers=()), None)
+
+
+@pytest.mark.parametrize("kind", ["xlsx", "csv"])
+def test_a_table_of_several_accounts_is_never_posted_to_one(kind):
+    scene = Scene(kind, today=2)
+    head = ("Account number", "Date", "Amount", "Balance")
+    own, other = ((one, format_day(scene.start + 1), n, n) for one, n in ((NUMBER, 100), ("0000002000", 200)))
+    account = Expected("main", scene.office.terms.kind, scene.office.terms.numbers, "KES", 2)
+    if kind == "xlsx":
+        book = write_workbook(Other=[head, other], Own=[head, own])
+        draft = scene.office.build(read_files([book], Options(), account, None))
+        assert draft.statement.credits == 100_00 and "0000002000" in draft.warnings[0]
+    else:
+        text = "".join(",".join(map(str, row)) + "\n" for row in (head, own, other))
+        with pytest.raises(RpcFailure, match="Download each account separately"):
+            read_files([text.encode()], Options(), account, None)
+
+
+# --- entries with several payers
+
+
+@pytest.mark.parametrize("message", ["053", "052", "054"])
+def test_a_batch_less_a_charge_does_not_go_to_the_only_payer_with_a_reference(message):
+    scene = Scene("camt")
+    first, second, third = scene.bank.members[:3]
+    quoted = Payment(first, 100_00, format_reference("M", first))
+    batch = scene.book(1, "batch", 5_095, quoted, Payment(second, 2_000_00), Payment(third, 3_000_00))
+    files = [WRITERS["camt"](scene.cut(1, 1))]
+    if message != "053":
+        names = {"052": (b"AcctRpt", b"Rpt"), "054": (b"DbtCdtNtfctn", b"Ntfctn")}[message]
+        files = [files[0].replace(b"CstmrStmt", b"Cstmr" + names[0]).replace(b"Stmt>", names[1] + b">")]
+    if message == "054":  # The statement itself has no details.
+        batch.payments = ()
+        files.append(WRITERS["mt940"](scene.cut(1, 1)))
+    account = Expected("main", scene.office.terms.kind, scene.office.terms.numbers, "KES", 2)
+    scene.office.post(scene.office.build(read_files(files, Options(), account, None)))
+    ((_, item, (note,)),) = scene.office.list_open()
+    assert (scene.gains, item.amount) == ([0, 0, 0], 5_095_00)
+    assert f"100.00 {name_of(first)} {quoted.reference}" in note.text
 
 
 # --- entries that the bank has changed
@@ -380,7 +431,7 @@ def list_suggested(scene):
     ]
 
 
-@in_all
+@in_formats(without=("wechat", "alipay"))  # Their bills mark no entry as a reversal.
 @pytest.mark.parametrize("first", [None, 1, 3])
 @pytest.mark.parametrize("whose", [0, 1])
 def test_a_reversal_never_takes_back_the_equal_payment_of_a_stranger(form, first, whose):
@@ -418,3 +469,18 @@ def test_an_unpaid_cheque_is_taken_back_even_after_its_date_has_changed(form):
     scene.give_back(3, cheque)
     scene.correct_and_post((1, 3))
     assert (scene.gains, scene.office.list_open()) == ([0, 0, 100], [])
+
+
+@in_all
+@pytest.mark.parametrize("is_posted", [False, True])
+def test_an_ordinary_debit_takes_back_the_credit_whose_reference_it_quotes_and_no_other(form, is_posted):
+    scene = Scene(form)
+    cheque = scene.pay(1, 0, 900)
+    scene.pay(1, 1, 900), scene.pay(1, 2, 900, is_referenced=False)
+    if is_posted:
+        scene.post((1, 1))
+    scene.book(3, "payment", -900, cheque.payments[0]._replace(amount=-900_00))
+    scene.book(3, "payment", -900, Payment(scene.bank.members[3], -900_00))
+    scene.post((1, 3))
+    assert scene.gains == [0, 900, 0]
+    assert sorted(item.left for _, item, _ in scene.office.list_open()) == [-900_00, 900_00]

@@ -6,6 +6,7 @@ import zipfile
 import pytest
 
 from node.backoffice.bank.audit import compare_period
+from node.backoffice.bank.corrections import plan_corrections
 from node.backoffice.bank.downloads import Expected, read_files
 from node.backoffice.bank.payers import Payers
 from node.client.statements.model import Options
@@ -60,6 +61,22 @@ def test_a_pay_out_that_was_returned_can_change_its_days(moved):
         entries[at].day += 1
     assert [kind for kind, _ in scene.correct_and_post((1, 8))] == ["day"] * len(moved)
     assert (scene.gains, scene.office.list_open()) == ([0, 0, 0], [])
+
+
+def test_finding_the_return_of_a_pay_out_reads_as_much_whatever_else_was_posted():
+    def count_gas(others):
+        scene = Scene("camt")
+        payout = scene.book(3, "payout", -200, scene.bank.payouts[0])
+        scene.give_back(6, payout)
+        for day in (1, 8) * others:
+            scene.pay(day, 1, 100)
+        scene.post((1, 8))
+        payout.day += 1
+        view, found = scene.office.view, scene.build((1, 8)).to_correct
+        assert len(plan_corrections(view, scene.office.account, found)) == 3
+        return view.gas_used
+
+    assert count_gas(1) == count_gas(10)
 
 
 def test_a_pay_out_and_its_return_can_both_vanish():

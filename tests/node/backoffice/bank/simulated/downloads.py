@@ -6,6 +6,7 @@ from typing import NamedTuple
 
 from tests.node.backoffice.bank.simulated.model import Booking, name_of
 from tests.node.client.statements.written import camt_entry, write_workbook
+from tests.node.common.saved_tables import save
 
 NUMBER = "0000001000"
 
@@ -107,7 +108,7 @@ def write_mt940(cut):
                 lines.append(f":61:{_date(one.day):%y%m%d%m%d}{side}{_money(abs(one.amount))}NTRFNONREF")
                 lines[-1] += f"//{_quote(one)}\n:86:166?20{one.text}?32{one.party}"
                 opening += one.amount
-            lines += [balance("62F" if page == len(starts) else "62M", day.first, opening), "-"]
+            lines += [balance("62F" if page == len(starts) else "62M", day.last, opening), "-"]
     return "\n".join([*lines, ""]).replace(".", ",").encode()
 
 
@@ -194,11 +195,43 @@ def write_mpesa(cut):
     return (head + "".join(reversed(rows))).encode()
 
 
+def _sum_sides(cut):
+    """Return the sum of the credits and that of the debits, both above 0."""
+    return (_money(sum(max(sign * one.amount, 0) for one in cut.bookings)) for sign in (1, -1))
+
+
+def write_wechat(cut):
+    """Write a fund bill. Its first row is there because the simulated co-op has no yuan."""
+    rows = [
+        f"`{_date(one.day)} 10:00:00,`{one.receipt},`{'收入' if one.amount > 0 else '支出'},"
+        f"`{_money(abs(one.amount))},`{_money(balance)},`{one.party},`{one.text}"
+        for one, balance in cut.walk()
+    ]
+    head = "币种,KES\n记账时间,资金流水单号,收支类型,收支金额,账户结余,交易对方,备注"
+    totals = "资金流水总笔数,收入金额,支出金额\n`{},`{},`{}".format(len(rows), *_sum_sides(cut))
+    return "\n".join([head, *rows, totals, ""]).encode()
+
+
+def write_alipay(cut):
+    """Write a fund bill, with the same first row."""
+    rows = [
+        f"{one.receipt},{_date(one.day)} 10:00:00,{_money(max(one.amount, 0))},{_money(min(one.amount, 0))},"
+        f"{_money(balance)},{one.party},{one.text}"
+        for one, balance in cut.walk()
+    ]
+    head = "币种,KES\n账务流水号,发生时间,收入金额,支出金额,账户余额,交易对方,备注"
+    totals = "#收入合计：{}\n#支出合计：{}".format(*_sum_sides(cut))
+    return "\n".join([head, *rows, totals, ""]).encode()
+
+
 WRITERS = {
     "csv": write_csv,
     "xlsx": write_xlsx,
+    "xls": lambda cut: save(write_csv(cut).decode(), "xls"),
     "mt940": write_mt940,
     "camt": write_camt,
     "ofx": write_ofx,
     "mpesa": write_mpesa,
+    "wechat": write_wechat,
+    "alipay": write_alipay,
 }

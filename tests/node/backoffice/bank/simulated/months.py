@@ -32,6 +32,7 @@ from tests.protocol.founded import DAY
 DAYS = 30
 FORMATS = (("csv",), ("mt940",), ("camt",), ("ofx",), ("mpesa",), ("csv", "xlsx", "mt940", "camt", "ofx"))
 """What the officers of a month download, by the remainder of its seed."""
+PROVIDERS = {"mpesa": AccountKind.MPESA, "wechat": AccountKind.WECHAT, "alipay": AccountKind.ALIPAY}
 
 
 @cache
@@ -59,8 +60,8 @@ def _prepare(kind):
 
 def open_office(draw, formats, *, is_swept=False):
     """Return the officers of a new account, whose bank has had no day yet."""
-    is_mobile = formats == ("mpesa",)
-    prepared, account, people, payouts = _prepare(AccountKind.MPESA if is_mobile else AccountKind.BANK)
+    is_mobile = formats[0] in PROVIDERS
+    prepared, account, people, payouts = _prepare(PROVIDERS.get(formats[0], AccountKind.BANK))
     coop = prepared.fork()
     bank = SimulatedBank(draw, list(people), coop.today - 1, payouts, is_swept=is_swept, is_mobile=is_mobile)
     office, before = (

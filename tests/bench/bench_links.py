@@ -89,19 +89,28 @@ def measure_idle(name):
 
 
 def measure_death(name):
-    """Cut off the leader or next proposer without a word, as a power cut does, and pay at once."""
+    """Cut off the leader or next proposer without a word, as a power cut does, and pay at once.
+
+    Ordinary payments come between the failures. A node that saw only slow blocks would lengthen its timeouts.
+    """
     with rural_cluster(name) as cluster:
         everybody, waits = range(cluster.count), []
+
+        def pay(at, payer):
+            tx = build_transfer(cluster.local.genesis, address_of(payer), address_of(199), CURRENCY_NUMBER, 1)
+            return submit(cluster, at, payer, tx) or 30.0
+
         for number in range(DEATHS):
             dead = cluster.wait_leader()
             cluster.net.cut([dead], everybody)
-            tx = build_transfer(cluster.local.genesis, address_of(number), address_of(99), CURRENCY_NUMBER, 1)
-            waits.append(submit(cluster, (dead + 1 + number % 2) % cluster.count, number, tx) or 30.0)
+            waits.append(pay((dead + 1 + number % 2) % cluster.count, number))
             cluster.net.set(RURAL)
+            for at in everybody:
+                pay(at, 100 + number)
             time.sleep(SETTLE_SECONDS + number)
         print(
-            f"{name}, a payment after an idle leader's death: median {statistics.median(waits):.1f} s, "
-            f"slowest of {DEATHS} {max(waits):.1f} s"
+            f"{name}, a payment after an idle leader's death: median {statistics.median(waits):.1f} s; "
+            f"all: {', '.join(f'{wait:.1f}' for wait in waits)}"
         )
 
 

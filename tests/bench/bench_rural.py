@@ -44,6 +44,7 @@ RURAL = Wire(delay_ms=100, loss=0.02, rate_kbit=1_000)
 ROUND_TRIP_SECONDS = 2 * RURAL.delay_ms / 1_000
 MEMBERS, BLOCK_BYTES, PAYMENTS = 2_000, 10_000_000, 30
 SECONDS_MAX = 900
+CASES = ("snapshot", "validator", "observer", "payments")
 
 
 class RecentCoop(LargeCoop):
@@ -75,8 +76,15 @@ def count_bytes(net, at):
     return int(numbers[0]) + int(numbers[8])
 
 
+def list_validators(chain):
+    """List the operators in the order of the epoch. The first two have signed all blocks."""
+    by_name = {one.name: one for one in chain.operators}
+    return [by_name[one.operator] for one in chain.executor.record.validators]
+
+
 def set_up(chain, folder, net, operators, **settings):
     peers = [Peer(one.name, one.node_key.public_key, net.host(at), 7_000) for at, one in enumerate(operators)]
+    height = chain.store.head().height
     for at, one in enumerate(operators):
         others = (*peers[:at], *peers[at + 1 :])
         config = Config(folder / one.name, operator=one.name, peers=others, timers="wan", **settings)
@@ -86,7 +94,7 @@ def set_up(chain, folder, net, operators, **settings):
         config.genesis_path.write_bytes(chain.genesis.encode())
         Keyring(config.keys_path).save(NODE_KEY, one.node_key, None)
         Keyring(config.keys_path).save(CONSENSUS_KEY, one.consensus_key, None)
-        Signer.create(config.guard_path, one.consensus_key.public_key)
+        Signer.create(config.guard_path, one.consensus_key.public_key, height if at < 2 else 0)
         yield config
 
 
@@ -95,9 +103,17 @@ def ask(config):
     return LocalNode.status(SimpleNamespace(home=config.home))
 
 
+def wait_until_up(config, is_ready):
+    deadline = time.monotonic() + SECONDS_MAX
+    while (status := ask(config)) is None or (is_ready and not status.ready):
+        if time.monotonic() > deadline:
+            sys.exit(f"{config.operator} has not started after {SECONDS_MAX} s: {status}")
+        time.sleep(0.5)
+
+
 def fetch(what, chain, empty, needed, newcomer, snapshots=None):
     """Let two validators serve the chain to a node that has only the first state."""
-    operators, height = (*chain.operators[:2], newcomer), chain.store.head().height
+    operators, height = (*list_validators(chain)[:2], newcomer), chain.store.head().height
     with tempfile.TemporaryDirectory() as folder, Namespaces(3) as net, ExitStack() as running:
         make_rural(net, 3)
         lag = 1 if snapshots else 1_000_000
@@ -107,10 +123,7 @@ def fetch(what, chain, empty, needed, newcomer, snapshots=None):
                 shutil.copytree(snapshots.path, config.snapshots_path)
             command = [sys.executable, "-m", "node", "--home", str(config.home), "run", "--no-gateway"]
             running.enter_context(serving(net.inside(at, command), signal.SIGKILL))
-            while at < 2 and ask(config) is None:
-                time.sleep(0.5)
-        while ask(config) is None:
-            time.sleep(0.5)
+            wait_until_up(config, is_ready=at == 1)
         began, ready, samples = time.monotonic(), 0, 0
         while (status := ask(config)) is None or status.height < height:
             if time.monotonic() > began + SECONDS_MAX:
@@ -139,12 +152,14 @@ def measure_transfers(cases):
             snapshots = SnapshotFolder(folder / "snapshots")
             needed = sum(chunk.size_bytes for chunk in create_snapshot(chain.store, snapshots).chunks)
             fetch("an observer joins", chain, folder / "empty", needed, observer, snapshots)
-        if "blocks" in cases:
+        if {"validator", "observer"} & set(cases):
             needed = sum(sum(map(len, chain.store.served_block(n))) for n in range(1, 6))
             while needed < BLOCK_BYTES:
                 chain.commit_lists(3 * chain.store.head().height)
                 needed += sum(map(len, chain.store.served_block(chain.store.head().height)))
-            fetch("a validator catches up", chain, folder / "empty", needed, chain.operators[2])
+        if "validator" in cases:
+            fetch("a validator catches up", chain, folder / "empty", needed, list_validators(chain)[2])
+        if "observer" in cases:
             fetch("an observer catches up", chain, folder / "empty", needed, observer)
 
 
@@ -156,36 +171,41 @@ class RuralCluster(Cluster):
         make_rural(self.net, self.count)
 
 
-def measure_payments(engine, count):
+def time_payments(net):
     """Pay at each node's gateway in turn. The payer is on that node's side of the links."""
+    genesis, clients = net.local.genesis, [RpcClient(node.url) for node in net.nodes]
+    for number in range(PAYMENTS):
+        tx = build_transfer(genesis, demo_address("ada"), demo_address("bo"), CURRENCY_NUMBER, 1)
+        raw = sign_transaction(genesis, tx, demo_key("ada")).raw
+        time.sleep(1)
+        began = time.monotonic()
+        clients[number % net.count].call("tx_submitAndWait", tx="0x" + raw.hex())
+        yield time.monotonic() - began
+
+
+def measure_payments(engine, count):
+    """Compare with the same cluster on perfect links, which shows what the machine itself takes."""
     with (
         tempfile.TemporaryDirectory() as folder,
         RuralCluster(Path(folder, "ln"), count, engine=engine) as net,
     ):
-        genesis, seconds = net.local.genesis, []
-        clients = [RpcClient(node.url) for node in net.nodes]
-        for number in range(PAYMENTS):
-            tx = build_transfer(genesis, demo_address("ada"), demo_address("bo"), CURRENCY_NUMBER, 1)
-            raw = sign_transaction(genesis, tx, demo_key("ada")).raw
-            time.sleep(1)
-            began = time.monotonic()
-            clients[number % count].call("tx_submitAndWait", tx="0x" + raw.hex())
-            seconds.append(time.monotonic() - began)
-    median = statistics.median(seconds)
+        seconds = list(time_payments(net))
+        net.net.heal()
+        median, own = statistics.median(seconds), statistics.median(time_payments(net))
     print(
-        f"a payment on {engine.name}: median {median:.2f} s, {median / ROUND_TRIP_SECONDS:.1f} round trips; "
-        f"fastest {min(seconds):.2f} s, slowest {max(seconds):.2f} s of {PAYMENTS}",
+        f"a payment on {engine.name}: median {median:.2f} s, and {own:.2f} s on perfect links; the links add "
+        f"{(median - own) / ROUND_TRIP_SECONDS:.1f} round trips; slowest of {PAYMENTS} {max(seconds):.2f} s",
         flush=True,
     )
 
 
 if __name__ == "__main__":
     parser = argparse.ArgumentParser(prog="scripts/bench rural", description=__doc__)
-    parser.add_argument("--case", choices=("snapshot", "blocks", "payments"), action="append")
-    cases = parser.parse_args().case or ("snapshot", "blocks", "payments")
+    parser.add_argument("--case", choices=CASES, action="append", help="all if unset")
+    cases = parser.parse_args().case or CASES
     if why := missing():
         sys.exit(why)
-    if {"snapshot", "blocks"} & set(cases):
+    if set(cases) != {"payments"}:
         measure_transfers(cases)
     if "payments" in cases:
         measure_payments(EngineKind.RAFT, 3)

@@ -52,7 +52,7 @@ from protocol.consensus.effects import (
     ServeDecided,
     SetTimer,
 )
-from protocol.consensus.engine import Consensus
+from protocol.consensus.engine import SYNC_LAG_HEIGHTS, Consensus
 from protocol.consensus.inputs import (
     BlockBuilt,
     BlockChecked,
@@ -595,6 +595,8 @@ class Driver:
     def _serve_decided(self, validator: int, height: Height) -> None:
         """Send a decided block, unless it is too fresh, may be on its way, or this validator has had its
         share of our time; then it asks again."""
+        if height + SYNC_LAG_HEIGHTS < self._executor.head.height:
+            return  # Block sync brings these, and they would cross its link twice.
         began = trio.current_time()
         if height == self._executor.head.height and began < self._head_since + FRESH_SECONDS:
             return

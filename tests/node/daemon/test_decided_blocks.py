@@ -7,6 +7,7 @@ from trio.testing import MockClock
 
 from node.daemon.consensus.driver import FRESH_SECONDS, SERVING_SHARE
 from node.store.store import Store
+from protocol.consensus.engine import SYNC_LAG_HEIGHTS
 from protocol.consensus.messages import Decided
 from protocol.types import Height
 from tests.node.daemon.consensus.test_driver import make_stage, running
@@ -48,3 +49,13 @@ async def test_a_block_that_others_are_writing_too_is_not_sent_yet(
         mock_clock.jump(FRESH_SECONDS)
         stage.driver._serve_decided(1, Height(1))
         assert len(stage.said(Decided)) == 1
+
+
+async def test_a_validator_that_is_far_behind_is_left_to_block_sync(tmp_path: Path) -> None:
+    stage = make_stage(tmp_path, 3)
+    for _ in range(SYNC_LAG_HEIGHTS + 2):
+        stage.chain.commit()
+    stage.driver._serve_decided(1, Height(1))
+    assert not stage.said(Decided)
+    stage.driver._serve_decided(1, Height(2))
+    assert len(stage.said(Decided)) == 1

@@ -116,9 +116,11 @@ def _check_size(archive: zipfile.ZipFile, paths: Iterable[str], budget: Budget) 
     """Refuse too many values or rows before anything is parsed, which takes fifty times as long."""
     for path in paths:
         with archive.open(_find_part(archive, path) or path) as part:
-            rows, is_filled = 0, False
+            rows, is_filled, begun = 0, False, b""
             while chunk := part.read(_CHUNK_BYTES):
-                chunk = chunk.replace(b"</is>", b"</v>")
+                # The beginning of a closing tag waits for its end in the next chunk.
+                whole, end, begun = (begun[-len(b"</row") :] + chunk).rpartition(b">")
+                chunk = (whole + end).replace(b"</is>", b"</v>")
                 budget.spend(chunk.count(b"</v>"), 0)
                 *ended, rest = chunk.split(b"</row>")
                 for row in ended:

@@ -44,6 +44,7 @@ def test_a_text_that_a_workbook_stores_once_counts_wherever_it_is_used(kind, mon
 @pytest.mark.parametrize(("module", "limit", "count"), [(sheets, "CELLS_MAX", 9), (workbooks, "ROWS_MAX", 3)])
 def test_a_workbook_with_too_many_cells_or_rows_is_refused_before_parsing(monkeypatch, module, limit, count):
     data = change_sheet(b"</sheetData>", b'<row><c s="0"/></row></sheetData>')
+    monkeypatch.setattr(workbooks, "_CHUNK_BYTES", 3)  # No tag is read in one piece.
     monkeypatch.setattr(module, limit, count)
     assert list_codes(data) == []
     monkeypatch.setattr(module, limit, count - 1)

@@ -216,8 +216,9 @@ def _generate_letter(officer: Account, name: str, file: Path, page: str) -> tupl
             _("ask a colleague without that role, or let the member generate a code on the web page"),
             "desk.draws_code",
         )
-    coop = officer.call("page_getSetup")["name"]
-    return PrintedLetter(coop, genesis.compute_hash(), page, name, format_code(genesis.name, code)), key
+    setup = officer.call("page_getSetup")
+    letter = PrintedLetter(setup["name"], genesis.compute_hash(), page, name, format_code(genesis.name, code))
+    return letter._replace(gateways=tuple([one["origin"] for one in setup.get("gateways", ())])), key
 
 
 @contextmanager

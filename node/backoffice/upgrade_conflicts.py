@@ -77,6 +77,12 @@ def check_no_conflict(view: View, program: Value, now: int) -> None:
                 raise RpcFailure("tx.upgrade_approved", request=number, contract=name)
 
 
+def walk_calls(view: View, program: Value) -> Iterator[Call]:
+    """Yield the calls that a program makes, files, approves or proposes."""
+    registry = REGISTRY.at(get_versions(view)) or REGISTRY
+    return _expand(view, registry, _parse_calls(registry, program))
+
+
 def read_upgrades(registry: Registry, stored: bytes) -> list[Upgrade | None]:
     """Return the upgrade that each call of a stored program makes, or None for another call."""
     return [_read_upgrade(call) for call in _parse_calls(registry, stored)]

@@ -101,10 +101,10 @@ class Config:
     gateway_page: bool = _key(True, "whether the gateway serves the members' page")
     page_name: str = _key("", "name of the co-op on the page and on letters; that of the chain when empty")
     page_domain: str = _key(
-        "", "domain of members' passkeys, the same at all operators and for ever; the page's host when empty"
+        "", "domain of members' passkeys while the ledger records none; the page's host when empty"
     )
     page_origins: tuple[str, ...] = _key(
-        (), "pages of operators outside page_domain at which its passkeys sign, such as https://south.example"
+        (), "pages outside page_domain at which its passkeys sign, while the ledger records no domain"
     )
     staff_browser_keys: bool = _key(
         False, "whether staff may sign in to the back office with a browser key instead of a passkey"

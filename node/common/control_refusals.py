@@ -62,6 +62,7 @@ RULES: Final = {
         "the rule needs elected directors at two operators, and only the members can end it."
     ),
     "site_form": _("{actual} needs an operator, and the form https://north.example in lower case."),
+    "domain_form": _("{actual} is not a domain such as lakeside.example, in lower case."),
     "site_unknown": _("the board has not listed the site {actual}."),
     "site_in_use": _("{actual} still signs at {limit}, and needs another site first."),
     "sites": _("at most {limit} sites can be listed."),

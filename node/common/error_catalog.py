@@ -594,6 +594,17 @@ _TX: Final = (
         _("Send it to a node that has those blocks, or look for it in the account's statement."),
     ),
     Entry(
+        1129,
+        "tx.ends_passkeys",
+        Retry.CHANGE,
+        _("This change of the domain ends more passkeys than it says."),
+        _("Passkeys that would stop working: {count}. Their owners would need new keys."),
+        _(
+            "If that is intended, file it with this number or a higher one: "
+            "coop controls sites domain DOMAIN --ends-passkeys {count}"
+        ),
+    ),
+    Entry(
         1130,
         "auth.bad_address",
         Retry.CHANGE,

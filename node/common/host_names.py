@@ -18,6 +18,20 @@ def encode_host(name: str) -> str:
     return idna.encode(name, uts46=True).decode("ascii")
 
 
+def parse_origin(text: str) -> str:
+    """Return what an operator typed as a web origin, or as a host name, in the form that browsers send."""
+    scheme, _, rest = text.strip().lower().rpartition("://")
+    host, colon, port = rest.partition("/")[0].partition(":")
+    with suppress(UnicodeError):  # what is no name in any script matches nothing
+        host = encode_host(host)
+    return f"{scheme or 'https'}://{host}{colon}{port}"
+
+
+def parse_host(text: str) -> str:
+    """Return the host name in what an operator typed as a name or as a web origin."""
+    return parse_origin(text).partition("://")[2].partition(":")[0]
+
+
 def encode_mail_domain(address: str) -> str:
     """Return an e-mail address with its domain in ASCII, and any other text unchanged."""
     mailbox, at, domain = address.rpartition("@")

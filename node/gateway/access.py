@@ -2,7 +2,8 @@
 
 Rules:
     1. The Host must be a name of this gateway: a page that was made to resolve to this address is refused.
-    2. An Origin, when there is one, must be listed or one of this gateway's own.
+    2. An Origin, when there is one, must be this gateway's own, or be listed by the operator or on the
+       ledger.
     3. The token alone makes a caller trusted. Where a connection comes from never does: behind a proxy that
        adds no header, strangers look like programs of this machine. Only a chain of development, whose keys
        are public, trusts its machine.
@@ -16,7 +17,6 @@ Rules:
 
 import hmac
 from collections.abc import Mapping
-from contextlib import suppress
 from dataclasses import dataclass, field
 from enum import Enum
 from functools import lru_cache
@@ -24,7 +24,6 @@ from ipaddress import IPv4Network, IPv6Address, IPv6Network, ip_address
 from typing import Final, TypeAlias
 
 from node.common.config import is_loopback
-from node.common.host_names import encode_host
 from node.common.i18n.message import Message, _
 from node.common.proof_forms import ASSUMED_FORMS
 from node.gateway.sign_in import SCHEME, Proof
@@ -219,15 +218,6 @@ def name_of(host: str) -> str:
         return name + bracket if port == "" or (port[:1] == ":" and port[1:].isdigit()) else ""
     name, _, port = host.partition(":")
     return name if port == "" or port.isdigit() else ""
-
-
-def parse_origin(text: str) -> str:
-    """Return what an operator typed as a web origin, or as a host name, in the form that browsers send."""
-    scheme, _, rest = text.strip().lower().rpartition("://")
-    host, colon, port = rest.partition("/")[0].partition(":")
-    with suppress(UnicodeError):  # what is no name in any script matches nothing
-        host = encode_host(host)
-    return f"{scheme or 'https'}://{host}{colon}{port}"
 
 
 def _is_own_origin(origin: str, host: str, policy: AccessPolicy) -> bool:

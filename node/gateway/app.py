@@ -20,6 +20,7 @@ import uvloop
 
 from node.common.config import Config, is_loopback, read_token
 from node.common.errors import OperationError
+from node.common.host_names import parse_origin
 from node.common.i18n.message import _
 from node.common.i18n.shared_messages import SENTENCE_ABOUT
 from node.common.i18n.translation import as_message
@@ -28,7 +29,8 @@ from node.common.log import get_logger, set_up
 from node.common.plugins.loading import install_plugins
 from node.common.process.garbage_collection import calm_collector
 from node.common.process.settings_reload import check_certificate
-from node.gateway.access import LOCAL_NAMES, AccessPolicy, name_of, parse_origin
+from node.common.web_addresses import parse_settings
+from node.gateway.access import LOCAL_NAMES, AccessPolicy, name_of
 from node.gateway.daemon_client import DaemonClient
 from node.gateway.dispatch import TRUSTED_LIMITS
 from node.gateway.http_protocol import CONNECTIONS_MAX, BoundedHttp, BoundedSocket
@@ -179,8 +181,7 @@ async def _serve(config: Config, policy: AccessPolicy, store: Store, restart_fil
 
 
 def _read_site(config: Config) -> Site:
-    domain = name_of(parse_origin(config.page_domain).partition("://")[2])
-    origins = tuple(map(parse_origin, config.page_origins))
+    domain, origins = parse_settings(config)
     return Site(
         config.gateway_page,
         config.page_name,

@@ -27,8 +27,11 @@ MEDIA_TYPES: Final = {
     ".svg": "image/svg+xml",
 }
 STAFF: Final = "/staff"
+STAFF_WORKER: Final = "/staff-sw.js"
+"""A service worker cannot serve a path above its own folder."""
 _IMPORTER: Final = "importer/"
 _STAFF: Final = "staff/"
+_WORKERS: Final = ("sw.js", f"{_STAFF}sw.js")
 _FETCHED_LATER: Final = (
     "bank/",
     "charges/",
@@ -45,6 +48,7 @@ _FETCHED_LATER: Final = (
     "profile/",
     "secret/",
     "statement/",
+    "prove.js",
     "screens/explorer.js",
     "screens/link.js",
     "screens/loan.js",
@@ -103,6 +107,7 @@ def load_page(folder: Path = FOLDER) -> Page:
 def load_staff_page(folder: Path = FOLDER) -> Page:
     """Read the back office, once. Its paths lie outside those that the members' service worker keeps."""
     texts = {name: text for name, text in _read_texts(folder).items() if not name.startswith(_IMPORTER)}
+    worker = texts.pop(f"{_STAFF}sw.js")
     modules = {name: text for name, text in texts.items() if name.endswith(".js") and name != "sw.js"}
     of_screens = [name for name in texts if PurePosixPath(name).match(f"{_STAFF}*/*.css")]
     styles = ["style.css", f"{_STAFF}style.css", f"{_STAFF}print.css", *of_screens]
@@ -112,9 +117,13 @@ def load_staff_page(folder: Path = FOLDER) -> Page:
         "style.css": strip_layout("".join([texts[name] for name in styles])),
         "icon.svg": texts["icon.svg"],
     }
-    digest = _compute_digest(files)
+    digest = _compute_digest({**files, "sw.js": worker})
     index = files.pop("index.html").replace("DIGEST", digest)
-    served = {STAFF: index, **{f"{STAFF}/{digest}/{name}": text for name, text in files.items()}}
+    served = {
+        STAFF: index,
+        STAFF_WORKER: worker.replace("DIGEST", digest),
+        **{f"{STAFF}/{digest}/{name}": text for name, text in files.items()},
+    }
     return Page(digest, {path: text.encode() for path, text in served.items()})
 
 
@@ -125,7 +134,7 @@ def _compute_digest(texts: dict[str, str]) -> str:
 def load_books_page() -> dict[str, bytes]:
     """Read the treasurer's import page: the content of each path."""
     texts = _read_texts(FOLDER)
-    modules = {name: text for name, text in texts.items() if name.endswith(".js") and name != "sw.js"}
+    modules = {name: text for name, text in texts.items() if name.endswith(".js") and name not in _WORKERS}
     served = {
         "/": texts[f"{_IMPORTER}index.html"],
         "/main.js": join_modules(fill_constants(modules), f"{_IMPORTER}main.js"),

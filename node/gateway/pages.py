@@ -1,6 +1,7 @@
 """Serve the web pages: by exact name, packed once, under a policy that lets no text become a script."""
 
 import gzip
+import hashlib
 import json
 from functools import cache
 from pathlib import PurePosixPath
@@ -11,7 +12,8 @@ import brotli
 from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
 
-from node.gateway.page_files import FOLDER, MEDIA_TYPES, STAFF, Site, load_page, load_staff_page
+from node.common.web_addresses import WebAddresses
+from node.gateway.page_files import FOLDER, MEDIA_TYPES, STAFF, STAFF_WORKER, Site, load_page, load_staff_page
 
 POLICY: Final = (
     "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; "
@@ -40,6 +42,7 @@ PATHS: Final = (
     "/sw.js",
     "/page/{name:path}",
     STAFF,
+    STAFF_WORKER,
     STAFF + "/{name:path}",
     RELATED_ORIGINS,
     MANIFEST,
@@ -59,18 +62,14 @@ class Pages:
         self._pages = {path: page for page in (load_page(), load_staff_page()) for path in page.files}
         self._packing = Lock()
 
-    def is_for_passkeys(self, host: str, path: str) -> bool:
-        """Return whether a browser asks the passkeys' own domain at which other origins they may sign."""
-        return bool(host) and (host, path) == (self._site.domain, RELATED_ORIGINS)
-
-    def answer(self, request: Request) -> Response:
+    def answer(self, request: Request, addresses: WebAddresses) -> Response:
         """Return a file, or that it has not changed, or that there is none.
 
         Cost: half a second when the script is first packed; call it beside the loop.
         """
         path = request.scope["path"]
         if path == RELATED_ORIGINS:
-            return Response(json.dumps({"origins": self._site.origins}), media_type="application/json")
+            return Response(json.dumps({"origins": addresses.related_origins}), media_type="application/json")
         if path in self._home_screen and self._site.is_served:
             content, media_type = self._home_screen[path]
             return Response(content, 200, {**HEADERS, "Cache-Control": "max-age=86400"}, media_type)
@@ -78,9 +77,11 @@ class Pages:
             return RedirectResponse(STAFF)
         if (page := self._pages.get(path)) is None or not self._site.is_served:
             return Response(status_code=404)
-        tag = f'"{page.digest}"'
+        policy = _write_policy(addresses.origins)
+        # A browser keeps the policy with the file, so another policy needs another tag.
+        tag = f'"{page.digest}-{hashlib.sha256(policy.encode()).hexdigest()[:16]}"'
         kept = "public, max-age=31536000, immutable" if page.digest in path else "no-cache"
-        headers = {**HEADERS, "ETag": f"W/{tag}", "Cache-Control": kept}
+        headers = {**HEADERS, "Content-Security-Policy": policy, "ETag": f"W/{tag}", "Cache-Control": kept}
         if tag in request.headers.get("if-none-match", ""):
             return Response(status_code=304, headers=headers)
         media_type = MEDIA_TYPES[PurePosixPath(path).suffix or ".html"]
@@ -90,6 +91,12 @@ class Pages:
                     packed = pack(page.files[path], coding)
                 return Response(packed, 200, {**headers, "Content-Encoding": coding}, media_type)
         return Response(page.files[path], 200, headers, media_type)
+
+
+def _write_policy(gateways: tuple[str, ...]) -> str:
+    """Let a page call the co-op's other gateways. It never runs their scripts."""
+    sources = "".join([f" {origin} {origin.replace('http', 'ws', 1)}" for origin in gateways])
+    return POLICY.replace("connect-src 'self'", f"connect-src 'self'{sources}")
 
 
 def _write_manifest(name: str) -> bytes:

@@ -10,6 +10,7 @@ import re
 import time
 from collections.abc import Awaitable, Callable
 from contextlib import aclosing, suppress
+from dataclasses import replace
 from functools import cached_property, partial
 from sys import getsizeof
 from typing import Any, Final
@@ -51,7 +52,7 @@ from node.gateway.metrics_page import Exposition
 from node.gateway.notice_link_page import ROUTE, answer_link
 from node.gateway.openrpc import describe_for_generators
 from node.gateway.page_files import load_page
-from node.gateway.pages import PATHS, Pages, takes
+from node.gateway.pages import PATHS, RELATED_ORIGINS, Pages, takes
 from node.gateway.permissions.callers import check_topic
 from node.gateway.quotas import Places
 from node.gateway.request_resources import ActiveRequest, Work
@@ -96,6 +97,20 @@ class _Served(Response):
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         await self._serve(send)
+
+
+class _Cors(CORSMiddleware):
+    """Ask for the allowed origins with each request, because a resolution can change them."""
+
+    def __init__(self, app: ASGIApp, list_origins: Callable[[], frozenset[str]]) -> None:
+        headers = ("Authorization", "Last-Event-ID", PROOF_FORMS_HEADER)
+        super().__init__(
+            app, allow_methods=("GET", "POST"), allow_headers=headers, allow_private_network=True
+        )
+        self._list_origins = list_origins
+
+    def is_allowed_origin(self, origin: str) -> bool:
+        return origin in self._list_origins()
 
 
 class Web:
@@ -151,16 +166,15 @@ class Web:
                 *[Route(path, self._page, methods=["GET"]) for path in PATHS],
                 WebSocketRoute("/ws", self._ws),
             ],
-            middleware=[
-                Middleware(
-                    CORSMiddleware,
-                    allow_origins=sorted(self._policy.origins),
-                    allow_methods=("GET", "POST"),
-                    allow_headers=("Authorization", "Last-Event-ID", PROOF_FORMS_HEADER),
-                    allow_private_network=True,
-                )
-            ],
+            middleware=[Middleware(_Cors, self._list_origins)],
         )
+
+    def _list_origins(self) -> frozenset[str]:
+        """List the other origins that may call.
+
+        The host names of other gateways stay refused, or a sign-in that was made for one would hold here.
+        """
+        return self._policy.origins.union(self._service.read_addresses().origins)
 
     def metrics_app(self) -> Starlette:
         """Return the application of the port for Prometheus, which asks for no token and shows no books."""
@@ -228,10 +242,11 @@ class Web:
 
     async def _page(self, request: Request) -> Response:
         """Serve the page also where calls are refused: it then says which setting opens the gateway."""
-        host = name_of(request.headers.get("host", ""))
-        if host not in self._policy.names and not self._pages.is_for_passkeys(host, request.scope["path"]):
+        host, addresses = name_of(request.headers.get("host", "")), self._service.read_addresses()
+        is_for_passkeys = bool(host) and (host, request.scope["path"]) == (addresses.domain, RELATED_ORIGINS)
+        if host not in self._policy.names and not is_for_passkeys:
             return _denied(OTHER_NAME, _language_of(request))
-        return await asyncio.to_thread(self._pages.answer, request)
+        return await asyncio.to_thread(self._pages.answer, request, addresses)
 
     async def _notice_link(self, request: Request) -> Response:
         service, language = self._service, _language_of(request)
@@ -421,9 +436,8 @@ class Web:
         if len(connection.headers.getlist("host")) != 1:
             headers["host"] = ""  # two names are none (RFC 9112, 3.2)
         client = connection.client
-        trust = judge(
-            self._policy, headers, shown, "" if client is None else client.host, needs_json=needs_json
-        )
+        policy = replace(self._policy, origins=self._list_origins()) if "origin" in headers else self._policy
+        trust = judge(policy, headers, shown, "" if client is None else client.host, needs_json=needs_json)
         if isinstance(trust, Denied):
             return _denied(trust, _language_of(connection))
         if shown is None or trust is not Trust.MEMBER:

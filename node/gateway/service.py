@@ -26,6 +26,7 @@ from node.common.i18n.message import _
 from node.common.i18n.translation import as_message
 from node.common.ipc.messages import Admin, Answer, Request, Verdict
 from node.common.rpc_errors import RpcFailure, failure_of_rejection
+from node.common.web_addresses import WebAddresses, read_recorded
 from node.gateway.access import Caller
 from node.gateway.connector_reports import ConnectorReport
 from node.gateway.daemon_client import DaemonClient, DaemonUnreachable
@@ -158,6 +159,11 @@ class Service:
     def genesis_hex(self) -> str:
         """Return the founding document, which may have megabytes."""
         return to_hex(self.facts.genesis.encode())
+
+    def read_addresses(self) -> WebAddresses:
+        """Return the co-op's domain and gateways at the newest block."""
+        with self.store.view() as state:
+            return read_recorded(View(state)).fall_back(self.site.domain, self.site.origins)
 
     def open_call(self, caller: Caller, language: str = "en", work: Work | None = None) -> "Call":
         """Fix the height at which a body is answered, and who asked."""

@@ -5,6 +5,7 @@ from html import escape
 from typing import Final, NamedTuple
 
 from node.common.i18n.message import Message, _
+from node.common.i18n.shared_messages import TWO_SENTENCES
 from node.common.i18n.translation import translate
 
 _TITLE: Final = _("Your account")
@@ -13,6 +14,7 @@ _NOTE: Final = _(
     "have no phone, use it as your card at the counter. A teller who has seen the code could use it again, "
     "so ask for a slip each time and check it against your statement."
 )
+_OTHER_GATEWAYS: Final = _("If that address does not open, use another of the co-op's: {others}.")
 _DOCUMENT: Final = """\
 <!doctype html>
 <html lang="{language}"><meta charset="utf-8"><title>{title}</title>
@@ -60,7 +62,7 @@ class OpeningBalances(NamedTuple):
 
 
 class PrintedLetter(NamedTuple):
-    """What stands on a letter; `member` is 0 until the application has run."""
+    """What stands on a letter; `member` is 0 until the application has run. `gateways` are origins."""
 
     coop: str
     genesis_hash: bytes
@@ -69,6 +71,7 @@ class PrintedLetter(NamedTuple):
     code: str
     member: int = 0
     opening: OpeningBalances | None = None
+    gateways: tuple[str, ...] = ()
 
     @property
     def link(self) -> str:
@@ -114,6 +117,9 @@ def _render_sheet(letter: PrintedLetter, weave: str, language: str) -> str:
         _("The page must show the same woven pattern as this activation letter."),
         _("Show your phone and your ID documents at the counter."),
     )
+    note = _NOTE
+    if others := [origin for origin in letter.gateways if f"{origin}/" != letter.page]:
+        note = TWO_SENTENCES(first=_OTHER_GATEWAYS(others=", ".join(others)), second=note)
     return _SHEET.format(
         title=write(_TITLE),
         weave=weave,
@@ -124,7 +130,7 @@ def _render_sheet(letter: PrintedLetter, weave: str, language: str) -> str:
         qr=segno.make_qr(letter.link, error="m", mask=_QR_MASK).png_data_uri(scale=4),
         code=letter.code,
         steps="".join([f"<li>{write(step)}</li>" for step in steps]),
-        note=write(_NOTE),
+        note=write(note),
     )
 
 

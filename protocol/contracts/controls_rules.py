@@ -107,6 +107,12 @@ class ControlsRules(RuleSet, contract=52):
         "The board can require that officers who sign together use the pages of two different operators. "
         "Only the members can end that rule, unless an operator is lost.",
     )
+    recorded_domain = since(
+        2,
+        "The board records the co-op's domain and gateways, so that the web apps keep working when one "
+        "gateway stops.",
+        method="set_domain",
+    )
 
     TRANSITIONS = (
         (2, "Pending requests keep their signatures. Tellers keep their limits, and all sums begin at zero."),

@@ -91,6 +91,8 @@ def sit(founder: Typist) -> list[str]:
     assert "at least 1,000.00" in founder.answer("Payment limit, KES [50,000.00]: ", "")
     founder.answer("Till limit, KES [250,000.00]: ", "")
     founder.answer("Review limit, KES [500,000.00]: ", "")
+    founder.answer("(Enter: decide later): ", "192.0.2.7")
+    assert "a domain such as" in founder.answer("(Enter: decide later): ", "")
     founder.answer("Your name (one word)", "wema")
     founder.answer("until others join the board): ", PASSPHRASE)
     founder.answer("Repeat the passphrase: ", PASSPHRASE)

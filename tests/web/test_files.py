@@ -58,7 +58,7 @@ def test_the_page_is_small():
     first = [content for path, content in load_page().files.items() if not path.endswith(LATER)]
     for coding, limit in PACKED_BYTES_MAX.items():
         assert sum(len(pack(content, coding)) for content in first) <= limit, coding
-    assert LATER.encode() not in load_page().files["/sw.js"]
+    assert f'"{LATER}"'.encode() not in load_page().files["/sw.js"]  # It is stored only for other gateways.
 
 
 def test_members_download_nothing_of_the_treasurers_page():

@@ -39,6 +39,7 @@ def each(browser, tmp_path_factory):
     modules = "address codec curve dom i18n keys letter me money prove qr sha256 weave"
     try:
         with closing(Device(browser).open(village.page)) as device:
+            device.go("explorer")  # The proofs are not in the first download.
             yield lambda script, cases: device.call(
                 modules, f"(m, all) => all.map((one) => {script})", list(cases)
             )

@@ -4,8 +4,14 @@ from collections.abc import Iterator
 from typing import Final, NamedTuple
 
 from node.common.i18n.message import Message, _
+from node.wallet.activation import DESK
 from protocol.contracts.controls.key_queries import list_officer_keys
+from protocol.contracts.controls.officers import Officers
 from protocol.contracts.controls.sites import needs_two_operators
+from protocol.contracts.policies import is_met, list_keys, read_policy
+from protocol.contracts.restrictions import has_unconfirmed_keys
+from protocol.contracts.stored_policies import peek_policy
+from protocol.p256 import SCHEMES
 from protocol.types import Address
 from protocol.vm.view import View
 
@@ -47,6 +53,40 @@ _ONE_OPERATOR: Final = KeyWaiver(
     _("One operator serves all officers, and can act as all of them."),
     _("Let the officers use two independent operators, and adopt the rule: coop controls sites"),
 )
+_TELLERS_NEED_DOMAIN: Final = KeyWaiver(
+    "tellers_need_domain",
+    _("No teller has a key that works without the co-op's domain, so its loss would stop all activations."),
+    _("Let each add a spare code under My keys in the back office, or with: coop device spare"),
+)
+_BOARD_NEEDS_DOMAIN: Final = KeyWaiver(
+    "board_needs_domain",
+    _(
+        "No majority of the board has keys that work without the co-op's domain, so it could not decide a "
+        "move."
+    ),
+    _TELLERS_NEED_DOMAIN.remedy,
+)
+
+
+def _needs_domain(view: View, officer: Address) -> bool:
+    """Return whether an officer can act only with passkeys or browser keys, which both belong to a name."""
+    if has_unconfirmed_keys(view, officer):
+        return True
+    if (stored := peek_policy(view, officer)) is None:
+        return False
+    policy = read_policy(stored)
+    independent = frozenset([key for key in list_keys(policy) if key[0] not in SCHEMES])
+    return not is_met(policy, independent, frozenset(), lambda _: False)
+
+
+def _list_domain_waivers(view: View) -> Iterator[KeyWaiver]:
+    officers = Officers(view)
+    tellers, board = officers.list_holders(DESK), officers.founders or officers.directors
+    if tellers and all(_needs_domain(view, one) for one in tellers):
+        yield _TELLERS_NEED_DOMAIN._replace(officers=tuple(tellers))
+    bound = [one for one in board if _needs_domain(view, one)]
+    if bound and 2 * len(bound) >= len(board):
+        yield _BOARD_NEEDS_DOMAIN._replace(officers=tuple(bound))
 
 
 def list_key_waivers(view: View, *, allows_browser_keys: bool) -> Iterator[KeyWaiver]:
@@ -59,6 +99,7 @@ def list_key_waivers(view: View, *, allows_browser_keys: bool) -> Iterator[KeyWa
     ):
         if concerned:
             yield waiver._replace(officers=tuple(row.officer for row in concerned))
+    yield from _list_domain_waivers(view)
     if allows_browser_keys:
         yield _BROWSER_KEYS
     if not needs_two_operators(view):

@@ -22,6 +22,7 @@ class Answers:
         ahead: of UTC, the co-op's calendar.
         chain: its short name.
         limits: on officers, by name; those left out are the usual ones.
+        domain: of passkeys, or empty.
     """
 
     name: str
@@ -33,6 +34,7 @@ class Answers:
     price: str
     chain: str
     limits: dict[str, str] = field(default_factory=dict)
+    domain: str = ""
 
     def to_table(self, now: datetime) -> dict[str, Any]:
         """Return them as `format_founding` takes them; the chain begins in this minute."""
@@ -45,6 +47,7 @@ class Answers:
             "shares": {"price": self.price},
             "limits": self.limits,
             "calendar": {"zone": self.zone},
+            "web": {"domain": self.domain},
         }
 
 

@@ -79,6 +79,8 @@ class Plan:
         limits: the five limits on officers in minor units, by name; empty in a form without them.
         directory: the operators whose nodes hold the member directory.
         retention_days: for which the directory keeps a file after the membership has ended.
+        domain: of passkeys, or empty.
+        gateways: each operator's name with the origin of its gateway.
     """
 
     file: TomlFile
@@ -103,6 +105,8 @@ class Plan:
     limits: dict[str, int]
     directory: tuple[str, ...]
     retention_days: int
+    domain: str
+    gateways: tuple[tuple[str, str], ...]
 
     @property
     def single_founder(self) -> str | None:
@@ -138,6 +142,7 @@ def read_plan(file: TomlFile, faults: list[Fault]) -> Plan:
     offices = find_table(file, faults, sections.OFFICES)
     holders = [Key(name, (), Names(), "") for name in offices]
     directory = read(sections.DIRECTORY) if sections.DIRECTORY.name in own else {}
+    web = read(sections.WEB) if sections.WEB.name in own else {}
     plan = Plan(
         file=file,
         **values,
@@ -152,6 +157,8 @@ def read_plan(file: TomlFile, faults: list[Fault]) -> Plan:
         limits=read(sections.LIMITS, coop) if coop.has_imprest else {},
         directory=directory.get("nodes") or (),
         retention_days=directory.get("retention_days", RETENTION_DAYS),
+        domain=web.get("domain") or "",
+        gateways=web.get("gateways") or (),
     )
     _check_people(plan, faults)
     if plan.limits:
@@ -233,6 +240,8 @@ def _check_people(plan: Plan, faults: list[Fault]) -> None:
     for name in [name for name in plan.directory if name not in (operators.validators or ())]:
         why = _("{name} is not one of the operators", name=name[:40])
         refuse("found.directory", "directory", "nodes", why)
+    for name in [name for name, __ in plan.gateways if name not in (operators.validators or ())]:
+        refuse("found.value", "web", "gateways", _("{name} is not one of the operators", name=name[:40]))
     if not 1 <= count <= VALIDATORS_MAX:
         why = _(
             "a chain needs 1 to {most} operators, but the file lists {count}",

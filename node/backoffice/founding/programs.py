@@ -107,6 +107,7 @@ def make_programs(plan: Plan, people: People, bylaws: Hash32 | None, faults: lis
         *_split("parameters", plan.file.locate("parameters"), _make_settings(plan)),
         *_split("controls", plan.file.locate(sections.CONTROLS.name), _make_controls(plan, people)),
         *_split("directory", plan.file.locate(sections.DIRECTORY.name), _make_directory(plan, people)),
+        *_split("web", plan.file.locate(sections.WEB.name), _make_web(plan)),
     ]
 
 
@@ -284,6 +285,12 @@ def _make_directory(plan: Plan, people: People) -> list[Value]:
     nodes = [address_of_key(people.cards[OPERATOR, name].key) for name in plan.directory]
     office = read_terms(OFFICE, find_template(OFFICE.name, DIRECTORY, True), plan.coop, is_whole=True)
     return [*calls, office.make_call(), *[call("members.grant_role", node, DIRECTORY, 0) for node in nodes]]
+
+
+def _make_web(plan: Plan) -> list[Value]:
+    """Record the domain and the gateways."""
+    calls = [call("controls.set_domain", plan.domain, ends_passkeys=0)] if plan.domain else []
+    return [*calls, *[call("controls.set_site", origin, operator) for operator, origin in plan.gateways]]
 
 
 def call(name: str, /, *arguments: Value, actor: int = NO_ACTOR, **named: Value) -> Value:

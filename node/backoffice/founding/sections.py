@@ -8,6 +8,8 @@ from typing import Final
 
 from node.backoffice.founding.value_formats import (
     Days,
+    DomainName,
+    Gateways,
     IncompatiblePairs,
     Moment,
     Names,
@@ -189,7 +191,12 @@ DIRECTORY: Final = _section(
         "for which a file is kept after the membership has ended; later only a bylaw changes it",
     ),
 )
-OWN: Final = (CURRENCY, CALENDAR, BOARD, OPERATORS, DIRECTORY, PARAMETERS, LIMITS, CONTROLS)
+WEB: Final = _section(
+    "web",
+    ("domain", DomainName(), "that the co-op owns; passkeys belong to it, and a change ends them all"),
+    ("gateways", Gateways(), 'between which the web apps move, as in { north = "north.lakeside.example" }'),
+)
+OWN: Final = (CURRENCY, CALENDAR, BOARD, OPERATORS, DIRECTORY, WEB, PARAMETERS, LIMITS, CONTROLS)
 """Sections that only a founding has."""
 
 
@@ -200,7 +207,7 @@ def has_controls(form: int) -> bool:
 
 def list_own(form: int) -> tuple[Form, ...]:
     """List those of `OWN` that a file of a form has."""
-    first_forms = {CONTROLS.name: 2, DIRECTORY.name: 2, LIMITS.name: 3}
+    first_forms = {CONTROLS.name: 2, DIRECTORY.name: 2, LIMITS.name: 3, WEB.name: 3}
     return tuple([section for section in OWN if form >= first_forms.get(section.name, 1)])
 
 

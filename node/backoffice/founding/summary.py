@@ -87,6 +87,7 @@ def describe_founding(founding: Founding, language: str) -> list[str]:
             *_describe_officers(plan),
             *_describe_controls(plan, plan.controls),
             _describe_directory(plan),
+            *_describe_web(plan),
             *_describe_powers(founding),
             *_list_warnings(founding),
         ]
@@ -117,6 +118,7 @@ def _select_asked(plan: Plan) -> dict[str, Any]:
     table = plan.file.table
     asked = {"form": plan.form, "kind": table["kind"], "currency": table["currency"], "board": table["board"]}
     asked["limits"] = table.get("limits", {})
+    asked["web"] = table.get("web", {})
     asked["directory"] = {"nodes": list(plan.directory)}
     return {**asked, "operators": table["operators"], "calendar": table["calendar"]}
 
@@ -167,6 +169,17 @@ def _describe_directory(plan: Plan) -> Message:
         "balances.",
         names=", ".join(plan.directory),
     )
+
+
+def _describe_web(plan: Plan) -> list[Message]:
+    lines = []
+    if plan.domain:
+        text = _("Passkeys belong to the domain {domain}. The co-op must own it, and keep it for good.")
+        lines.append(text(domain=plan.domain))
+    if plan.gateways:
+        origins = ", ".join([f"{origin} ({operator})" for operator, origin in plan.gateways])
+        lines.append(_("The web apps move between these gateways: {origins}.", origins=origins))
+    return lines
 
 
 def _describe_board(plan: Plan) -> Message:

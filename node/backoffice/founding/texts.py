@@ -12,6 +12,7 @@ ASK_DECIMALS: Final = _("Decimal places")
 ASK_ZONE: Final = _("Time zone")
 ASK_OFFSET: Final = _("That zone changes its clocks, but the ledger uses a fixed offset. Hours ahead of UTC")
 ASK_PRICE: Final = _("Price of one share, {currency}")
+ASK_DOMAIN: Final = _("Domain for members' passkeys, such as lakeside.example (Enter: decide later)")
 ASK_WHO: Final = _("Your name (one word)")
 ASK_PASSPHRASE: Final = _(
     "Passphrase for your key (also used for the board's key until others join the board)"

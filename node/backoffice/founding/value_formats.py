@@ -11,12 +11,14 @@ from node.backoffice.founding.problems import Fault
 from node.backoffice.terms.context import Coop
 from node.backoffice.terms.form import Key
 from node.backoffice.terms.notation import Count, Money, Unreadable, Values, Words
+from node.common.host_names import parse_host, parse_origin
 from node.common.i18n.message import _
 from node.common.i18n.shared_messages import ONE_OF
 from node.common.i18n.translation import as_message
 from node.common.toml_file import TomlFile
 from protocol.builtins import LATEST
 from protocol.contracts.controls.roles import list_incompatible
+from protocol.contracts.controls.site_changes import is_domain, is_origin
 from protocol.contracts.controls_rules import ControlsRules
 
 EPOCH_DAY: Final = date(1970, 1, 1)
@@ -98,6 +100,36 @@ class Names:
 
     def write(self, values: Values, coop: Coop) -> Any:
         return list(values[0])  # type: ignore[arg-type]
+
+
+class DomainName:
+    """The domain of passkeys, or nothing."""
+
+    def read(self, written: Any, coop: Coop) -> Values:
+        if written == "":
+            return ("",)
+        name = parse_host(written) if isinstance(written, str) else ""
+        if not is_domain(name):
+            raise Unreadable(_("a domain such as lakeside.example"))
+        return (name,)
+
+    def write(self, values: Values, coop: Coop) -> Any:
+        return values[0]
+
+
+class Gateways:
+    """A table of operators, each with the address of its gateway; the order does not count."""
+
+    def read(self, written: Any, coop: Coop) -> Values:
+        if isinstance(written, dict) and all(isinstance(one, str) for one in written.values()):
+            pairs = tuple(sorted([(name, parse_origin(address)) for name, address in written.items()]))
+            if len({origin for __, origin in pairs if is_origin(origin)}) == len(pairs):
+                return (pairs,)
+        example = '{ north = "north.lakeside.example" }'
+        raise Unreadable(_("a different address for each operator, such as {example}", example=example))
+
+    def write(self, values: Values, coop: Coop) -> Any:
+        return dict(values[0])  # type: ignore[arg-type]
 
 
 class IncompatiblePairs:

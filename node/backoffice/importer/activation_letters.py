@@ -29,12 +29,14 @@ class Sender(NamedTuple):
     Args:
         page: address of the members' page.
         contact: whom to call when a balance is wrong.
+        gateways: the origins that the ledger lists.
     """
 
     genesis: Genesis
     coop: str
     page: str
     contact: str
+    gateways: tuple[str, ...] = ()
 
 
 def list_letters(
@@ -58,7 +60,9 @@ def list_letters(
         opening = OpeningBalances(member.old_number, to.village, str(book.cut_over), rows, sender.contact)
         code = format_code(sender.genesis.name, to.code)
         letters.append(
-            PrintedLetter(sender.coop, genesis_hash, sender.page, to.name, code, member.number, opening)
+            PrintedLetter(
+                sender.coop, genesis_hash, sender.page, to.name, code, member.number, opening, sender.gateways
+            )
         )
     return letters
 

@@ -1,4 +1,4 @@
-"""`coop controls sites`: where officers sign, and the rule that several of them must use two operators."""
+"""`coop controls sites`: the domain and gateways, where officers sign, and the two-operator rule."""
 
 from cyclopts import App
 
@@ -9,18 +9,18 @@ from node.cli.member.officers import find_officer
 from node.client.describe.officer_names import OfficerNames
 from node.client.queries import query_all, run_query
 from node.common.failure import Exit, Failure
+from node.common.host_names import parse_host, parse_origin
 from node.common.i18n.message import _
 from node.common.i18n.shared_messages import NOTHING_SIGNED
 from node.common.journal.memo_text import format_line
 from node.common.parsing import fold_name
-from node.gateway.access import parse_origin
 from protocol.codec import Value
 from protocol.contracts.controls import site_changes
 from protocol.contracts.controls.sites import INSTALLED
 from protocol.contracts.controls_rules import ControlsRules
 from protocol.contracts.restrictions import CONTROLS_ID
 
-sites_app = App(name="sites", help="Show and decide where officers sign, for the two-operator rule.")
+sites_app = App(name="sites", help="Show and decide the domain, the gateways, and where officers sign.")
 
 
 def _open() -> Actor:
@@ -41,7 +41,7 @@ def _resolve(actor: Actor, *calls: Value, dry_run: bool) -> None:
 
 @sites_app.default
 def show() -> None:
-    """Show whether the two-operator rule is in force, and who signs at which site."""
+    """Show the domain, whether the two-operator rule is in force, and who signs at which site."""
     actor = _open()
     rule, names = run_query(actor.client, "controls_operatorRule"), OfficerNames(actor.words)
     officers = query_all(actor.client, "controls_officerSites", "officer")
@@ -50,17 +50,45 @@ def show() -> None:
         found = [session.home.find_address(one["officer"]) for one in officers if one[field] == value]
         return [title + tr(": ") + tr(names.join(found))] if found else []
 
-    is_in_force = rule["isInForce"]
-    lines = [
+    is_in_force, name = rule["isInForce"], actor.client.call("page_getSetup")["domain"]
+    lines = [tr("Passkeys belong to the domain {domain}.", domain=format_line(name))] if name else []
+    lines.append(
         tr("The two-operator rule is in force.") if is_in_force else tr("The two-operator rule is waived.")
-    ]
+    )
     for one in rule["sites"]:
         title = format_line(f"{one['site']} ({one['operator']})")
         lines += describe(title, "site", one["site"]) or [title]
     lines += describe(tr("Only with the installed coop"), "site", INSTALLED)
     lines += describe(tr("Without a site, and so counted for no operator"), "site", "")
     lines += describe(tr("Counted for no operator until they replace their keys"), "hasFormerKeys", True)
-    session.terminal.show(rule | {"officers": officers}, "\n".join(lines))
+    session.terminal.show(rule | {"officers": officers, "domain": name}, "\n".join(lines))
+
+
+@sites_app.command
+def domain(name: str, /, *, ends_passkeys: int = 0, dry_run: bool = False) -> None:
+    """Record the domain of passkeys, by a resolution of the board. A change of domain ends all passkeys.
+
+    Args:
+        name: Domain that the co-op owns, such as lakeside.example.
+        ends_passkeys: How many passkeys may stop working. Approvers see this number.
+        dry_run: Show what would happen, without signing or sending anything.
+    """
+    _resolve(_open(), site_changes.set_domain.instruction(parse_host(name), ends_passkeys), dry_run=dry_run)
+
+
+@sites_app.command
+def add(site: str, /, *, operator: str, dry_run: bool = False) -> None:
+    """List a gateway, by a resolution of the board. The web apps move to it when their own stops.
+
+    Args:
+        site: Address of the gateway, such as south.lakeside.example.
+        operator: Who serves it.
+        dry_run: Show what would happen, without signing or sending anything.
+    """
+    if not operator.strip():
+        why, do = _("no operator was named."), _("see: {names} --help", names="coop controls sites add")
+        raise Failure(NOTHING_SIGNED, why, do, "cli.usage", Exit.USAGE)
+    _resolve(_open(), site_changes.set_site.instruction(_read_site(site), operator), dry_run=dry_run)
 
 
 @sites_app.command

@@ -17,10 +17,12 @@ from pathlib import Path
 from typing import Final, NamedTuple
 
 from node.cli.operator.finding import Finding, fine, refuse, refuse_for, warn
+from node.cli.operator.settings import load_recorded
 from node.common.clock import LEDGER_AHEAD_MS_MAX, UNCONFIRMED_GAP_MS_MAX, SystemClock, format_moment
 from node.common.config import CONFIG_FILE, CONSENSUS_KEY, NODE_KEY, VERSION, Config, Peer, is_loopback, load
 from node.common.errors import OperationError
 from node.common.files import REMOTE_FILE_SYSTEMS
+from node.common.host_names import parse_host
 from node.common.i18n.daemon_texts import (
     CLOCK_DIFFERS,
     CLOCK_DISPUTED,
@@ -77,6 +79,7 @@ def check_machine(home: Path | None) -> list[Finding]:
         check_record,
         check_chain,
         check_gateway,
+        check_domain,
         check_ports,
         check_peers,
         check_clock,
@@ -243,6 +246,30 @@ def check_gateway(config: Config) -> Iterator[Finding]:
         yield fine(
             "gateway",
             _("The gateway's token can be read only by its owner."),
+        )
+
+
+def check_domain(config: Config) -> Iterator[Finding]:
+    """Look whether the settings agree with the domain and the gateways that the ledger records."""
+    from node.common.web_addresses import find_disagreement
+
+    recorded = load_recorded(config)
+    if disagreement := find_disagreement(config, recorded):
+        yield warn(
+            "domain",
+            _("A setting contradicts the ledger."),
+            SENTENCE(text=disagreement),
+            _("remove the setting; only the board can change the domain and the gateways"),
+        )
+    elif recorded.domain:
+        yield fine("domain", _("Passkeys belong to the domain {domain}.", domain=recorded.domain))
+    names = set(map(parse_host, config.gateway_names))
+    if names and recorded.gateways and names.isdisjoint(map(parse_host, recorded.origins)):
+        yield warn(
+            "domain",
+            _("The ledger does not list this gateway."),
+            _("the web apps can move neither to it nor from it."),
+            _("ask the board to list it: coop controls sites add"),
         )
 
 

@@ -240,15 +240,19 @@ def _check_passkeys(address: Address) -> Iterator[Finding]:
         yield refuse(
             "passkeys",
             failed,
-            _("it is outside page_domain, and {url} does not answer with a list of origins.", url=url),
+            _("it is outside the co-op's domain, and {url} does not answer with a list of origins.", url=url),
             _("have one operator serve that domain: coopd proxy --serve-page-domain"),
         )
     elif origin not in origins:
         yield refuse(
             "passkeys",
             failed,
-            _("it is outside page_domain, and {url} does not list it.", url=url),
-            _("ask the operator who serves that domain to add {origin} to page_origins", origin=origin),
+            _("it is outside the co-op's domain, and {url} does not list it.", url=url),
+            _(
+                "ask the board to list {origin}; if the ledger records no domain, ask the operator who "
+                "serves it to add this address to page_origins",
+                origin=origin,
+            ),
         )
     else:
         yield fine("passkeys", _("{url} allows passkeys at this address.", url=url))

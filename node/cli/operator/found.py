@@ -44,6 +44,8 @@ def found_alone(
     trial: Annotated[bool, Parameter(name="--try")] = False,
     again: bool = False,
     rehearsal: bool = False,
+    domain: str | None = None,
+    gateway: str = "",
 ) -> None:
     """Found a co-operative on this machine, alone; others can join later. What no option says is asked for.
 
@@ -68,9 +70,11 @@ def found_alone(
         again: Move the directory of an earlier founding out of the way, and start again with new keys.
         rehearsal: Create a chain for rehearsing the data migration; with --again and no answers, the last
             terms are reused.
+        domain: Domain for members' passkeys, such as lakeside.example. The co-op must own it.
+        gateway: Address at which members will reach this node, such as north.lakeside.example.
     """
     limits = (petty_limit, counter_limit, payment_limit, till_limit, review_limit)
-    said = Said(name, kind, currency, decimals, zone, offset, share_price, chain, *limits)
+    said = Said(name, kind, currency, decimals, zone, offset, share_price, chain, *limits, domain)
     found(
         load(session.home),
         said,
@@ -78,6 +82,7 @@ def found_alone(
         trial=trial,
         again=again,
         rehearsal=rehearsal,
+        gateway=gateway,
     )
 
 
@@ -103,6 +108,7 @@ def new(
     threshold: int = 0,
     operators: Annotated[tuple[str, ...], Parameter(negative=())] = (),
     directory: Annotated[tuple[str, ...], Parameter(negative=())] = (),
+    domain: str | None = None,
 ) -> None:
     """Start a joint founding: write founding.toml with every value, or complete the existing file.
 
@@ -127,9 +133,10 @@ def new(
         operators: Name of an operator, as on its key card; repeat for each. Default: all that send a key
             card.
         directory: Name of an operator whose node keeps the member directory; repeat for each.
+        domain: Domain for members' passkeys, such as lakeside.example. List the gateways in founding.toml.
     """
     limits = (petty_limit, counter_limit, payment_limit, till_limit, review_limit)
-    said = Said(name, kind, currency, decimals, zone, offset, share_price, chain, *limits)
+    said = Said(name, kind, currency, decimals, zone, offset, share_price, chain, *limits, domain)
     begin(folder, said, board, threshold, operators, directory)
 
 

@@ -55,7 +55,9 @@ class Keys(NamedTuple):
     plain: bool
 
 
-def found(config: Config, said: Said, keys: Keys, *, trial: bool, again: bool, rehearsal: bool) -> None:
+def found(
+    config: Config, said: Said, keys: Keys, *, trial: bool, again: bool, rehearsal: bool, gateway: str = ""
+) -> None:
     """Found a co-operative alone, from the first question to the last file.
 
     Raises:
@@ -72,6 +74,8 @@ def found(config: Config, said: Said, keys: Keys, *, trial: bool, again: bool, r
         answers, who, terms = prompt_coop(said, is_alone=True), prompt_founders(keys.who), {}
     else:
         answers, who, terms = earlier.answers, prompt_founders(keys.who or earlier.who), earlier.terms
+    if gateway:
+        terms = {**terms, "web": {"domain": answers.domain, "gateways": {who: gateway}}}
     if rehearsal:
         answers = replace(answers, chain=name_rehearsal(said.chain or answers.chain))
     passphrase = None if keys.plain else _read_passphrase(keys.passphrase_file)

@@ -22,7 +22,9 @@ from node.backoffice.founding.locale_defaults import (
     list_offsets,
     usual_decimals,
 )
+from node.backoffice.founding.plan import NO_COOP
 from node.backoffice.founding.plan_writer import find_usual
+from node.backoffice.founding.value_formats import DomainName
 from node.backoffice.terms.context import KINDS, Coop, Currency
 from node.backoffice.terms.notation import Money, Unreadable
 from node.cli.prompts import Unclear, prompt_for
@@ -54,6 +56,7 @@ class Said(NamedTuple):
     payment: str | None = None
     till: str | None = None
     review: str | None = None
+    domain: str | None = None
 
 
 def prompt_coop(said: Said, *, is_alone: bool = False) -> Answers:
@@ -87,7 +90,9 @@ def prompt_coop(said: Said, *, is_alone: bool = False) -> Answers:
     chain = said.chain or suggest_chain(name, kind)
     coop = Coop(kind, (Currency(1, symbol, decimals),), 0)
     limits = _prompt_limits(said, replace(coop, share_price=read_money(price, coop)), is_alone)
-    return Answers(name, kind, symbol, decimals, zone.key, ahead, price, chain, limits)
+    is_asked = sys.stdin.isatty() and not terminal.yes
+    domain = put("domain", texts.ASK_DOMAIN, _parse_domain, said.domain if is_asked else said.domain or "")
+    return Answers(name, kind, symbol, decimals, zone.key, ahead, price, chain, limits, domain)
 
 
 def _prompt_limits(said: Said, coop: Coop, is_alone: bool) -> dict[str, str]:
@@ -126,6 +131,13 @@ def _parse_name(text: str) -> str:
     if not text:
         raise Unclear(_("a name"))
     return text
+
+
+def _parse_domain(text: str) -> str:
+    try:
+        return str(DomainName().read(text, NO_COOP)[0])
+    except Unreadable as wanted:
+        raise Unclear(as_message(wanted)) from None
 
 
 def _parse_kind(text: str) -> str:

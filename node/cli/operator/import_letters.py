@@ -18,6 +18,7 @@ from node.backoffice.importer.activation_letters import (
 from node.backoffice.importer.build import check_may_draw
 from node.backoffice.importer.opening_balances import mark_printed, read_book
 from node.cli.operator.import_options import RegistrarOptions, open_chain, open_registrar
+from node.cli.operator.settings import load_recorded
 from node.cli.operator.target_node import find_place
 from node.cli.session import session
 from node.common.failure import Exit, Failure
@@ -65,7 +66,8 @@ def letters(
         raise _incomplete()
     printer = open_registrar(place, registrar or RegistrarOptions())
     check_may_draw(open_chain(place), printer)
-    sender = Sender(genesis, config.page_name or genesis.name, complete_page(page), contact)
+    gateways = load_recorded(config).origins
+    sender = Sender(genesis, config.page_name or genesis.name, complete_page(page), contact, gateways)
     listed = list_letters(
         book, open_codes(folder, genesis, printer.vault), sender, by_village=order == "village"
     )

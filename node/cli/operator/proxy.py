@@ -8,12 +8,13 @@ import re
 from pathlib import Path
 from typing import Final, Literal
 
+from node.cli.operator.settings import load_recorded
 from node.cli.session import session, tr
 from node.common.config import CONFIG_FILE, Config, load
 from node.common.failure import Exit, Failure
-from node.common.host_names import encode_host
+from node.common.host_names import encode_host, parse_host
 from node.common.i18n.message import _
-from node.gateway.access import name_of, parse_origin
+from node.common.web_addresses import parse_settings
 from node.gateway.dispatch import TRUSTED_LIMITS
 from node.gateway.pages import RELATED_ORIGINS
 from node.gateway.sign_in import HOST_BYTES_MAX
@@ -81,7 +82,7 @@ server {{
 }}
 """
 NGINX_PASSKEYS: Final = """
-# Browsers ask the passkeys' domain at which other origins they may sign: see page_origins in coopd.toml.
+# Browsers ask the passkeys' domain at which other origins they may sign.
 server {{
     server_name {name};
 {listen}
@@ -116,7 +117,7 @@ CADDY: Final = """\
 }}
 """
 CADDY_PASSKEYS: Final = """
-# Browsers ask the passkeys' domain at which other origins they may sign: see page_origins in coopd.toml.
+# Browsers ask the passkeys' domain at which other origins they may sign.
 {name} {{
 {tls}	handle {path} {{
 		reverse_proxy {gateway}
@@ -148,7 +149,8 @@ def proxy(
         name: Host name that members use to reach the node, such as books.example.coop
         certificate: File with the certificate and its chain (PEM). If omitted, certbot or Caddy obtains one.
         certificate_key: File with the certificate's private key (PEM).
-        serve_page_domain: Also serve the list of page_origins at page_domain itself. One operator must do so.
+        serve_page_domain: At the co-op's domain itself, also serve the list of gateways outside it. One
+            operator must do so if there are any.
     """
     if (certificate is None) != (certificate_key is None):
         raise Failure(
@@ -163,6 +165,18 @@ def proxy(
     if serve_page_domain:
         text += render_page_domain(server, config, host, certificate, certificate_key)
     session.terminal.note(_missing_settings(config, host))
+    recorded = load_recorded(config)
+    if not (recorded.domain or config.page_domain):
+        advice = _(
+            "The co-op has no domain, so passkeys would work at this address only. Before members activate "
+            "their accounts, have the board record one: coop controls sites domain"
+        )
+        session.terminal.note(tr(advice))
+    if host not in map(parse_host, recorded.origins):
+        advice = _(
+            "The web apps move to this gateway once the board lists it: coop controls sites add {host}"
+        )
+        session.terminal.note(tr(advice, host=host))
     session.terminal.show({"config": text}, text)
 
 
@@ -203,15 +217,16 @@ def render_page_domain(
     Raises:
         Failure: there is no such domain, or there are no such origins.
     """
-    if not (config.page_domain and config.page_origins):
+    addresses = load_recorded(config).fall_back(*parse_settings(config))
+    if not (addresses.domain and addresses.related_origins):
         raise Failure(
             _("No configuration was generated."),
-            _("--serve-page-domain needs the settings page_domain and page_origins."),
-            _("set both in {path}", path=config.home / CONFIG_FILE),
+            _("--serve-page-domain needs a domain, and a gateway outside it."),
+            _("see what the co-op has recorded: coop controls sites"),
             "cli.usage",
             Exit.USAGE,
         )
-    domain = parse_host_name(name_of(parse_origin(config.page_domain).partition("://")[2]))
+    domain = parse_host_name(addresses.domain)
     block = CADDY_PASSKEYS if server == "caddy" else NGINX_PASSKEYS
     values = _list_values(config, domain, certificate, key)
     return "" if domain == host else block.format(path=RELATED_ORIGINS, **values)

@@ -2,9 +2,10 @@
 
 import os
 from collections.abc import Mapping
+from contextlib import closing
 from dataclasses import asdict
 from pathlib import Path
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from cyclopts import App
 
@@ -28,6 +29,9 @@ from node.common.ipc.messages import Admin
 from node.common.ipc.request import send_request
 from node.common.process.settings_reload import TAKEN, is_of_gateway
 from protocol.errors import Rejected
+
+if TYPE_CHECKING:
+    from node.common.web_addresses import WebAddresses
 
 config_app = App(name="config", help="Show or change this node's settings.")
 
@@ -104,6 +108,36 @@ def find_node_home() -> Path:
     return home
 
 
+def load_recorded(config: Config) -> "WebAddresses":
+    """Return the domain and gateways in this node's ledger. Before its first start there are none."""
+    from node.common.web_addresses import WebAddresses, read_recorded  # These load all contracts.
+    from node.store.store import Store
+    from protocol.vm.view import View
+
+    try:
+        store = Store.open(config.store_path, readonly=True, limit_bytes=config.database_limit_bytes)
+    except OperationError as failure:
+        if failure.slug not in ("store.missing", "store.older"):
+            raise
+        return WebAddresses()
+    with closing(store), store.view() as state:
+        return read_recorded(View(state))
+
+
+def _warn_of_domain(config: Config, *, is_changed: bool) -> None:
+    from node.common.web_addresses import find_disagreement
+
+    recorded = load_recorded(config)
+    if disagreement := find_disagreement(config, recorded):
+        session.terminal.warn(tr(disagreement))
+    elif is_changed and not recorded.domain:
+        text = _(
+            "Passkeys that were made for another domain do not work at this node. The board can record "
+            "one domain for all nodes: coop controls sites domain"
+        )
+        session.terminal.warn(tr(text))
+
+
 def reload_node(config: Config) -> bool:
     """Have the node read its settings again; returns False if it does not answer.
 
@@ -151,6 +185,8 @@ def _change(home: Path, changes: Mapping[str, Any]) -> None:
     ]
     value = {"changed": changes, "reloaded": is_reloaded, "needRestart": waiting}
     session.terminal.show(value, "\n".join(lines))
+    if changes.keys() & {"page_domain", "page_origins"}:
+        _warn_of_domain(config, is_changed="page_domain" in changes)
 
 
 def _check_not_peers(name: str) -> str:

@@ -252,6 +252,14 @@ groups:
           summary: "The chain does not run internal control: one director can act for the whole board"
           do: "coopd contract upgrades says what to review and how to adopt it"
 
+      - alert: CoopdDomainDiffers
+        expr: coopd_warnings{kind="domain_differs"} > 0
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "This node's page_domain or page_origins contradicts the ledger, and is ignored"
+          do: "coopd status names the setting; remove it with coopd config unset"
+
       - alert: CoopdLimitCrossed
         expr: coopd_limit_crossed_since_seconds
         labels: {severity: warning}

@@ -34,6 +34,7 @@ from node.common.i18n.daemon_texts import (
     VALIDATOR_UNSEEN,
 )
 from node.common.service_health import list_connector_warnings, list_notifier_warnings
+from node.common.web_addresses import find_disagreement, read_recorded
 from node.daemon.monitoring.clock_warnings import find_clock_warnings
 from node.daemon.monitoring.parts import Parts
 from node.daemon.net.links import LONG_UNLINKED_S
@@ -42,6 +43,7 @@ from node.store.backup.last_backup import load_last_backup
 from node.store.environment import DISK_FREE_BYTES_MIN, DISK_FREE_BYTES_WARNED, free_disk_bytes
 from protocol.chain.validators import EngineKind
 from protocol.params import HEARTBEAT_BLOCK_SECONDS
+from protocol.vm.view import View
 
 BACKUP_AGE_SECONDS_MAX: Final = 2 * 86_400
 """A backup is made each day; an older one means that its timer stands still."""
@@ -81,6 +83,7 @@ KINDS: Final = {
     "notifications_failing": True,
     "connector_failing": True,
     "no_controls": True,
+    "domain_differs": True,
     "clock_moved": True,
 }
 """Every kind of warning, and whether a node that has it is ready all the same."""
@@ -119,6 +122,9 @@ def find_warnings(parts: Parts) -> list[Warned]:
     found += [Warned("notifications_failing", text) for text in list_notifier_warnings(home, now)]
     found += [Warned("connector_failing", text) for text in list_connector_warnings(home, now)]
     found += [] if parts.upcoming.has_controls else [Warned("no_controls", NO_CONTROLS())]
+    with parts.store.view() as state:
+        disagreement = find_disagreement(parts.config, read_recorded(View(state)))
+    found += [Warned("domain_differs", disagreement)] if disagreement else []
     if isinstance(parts.clock, SystemClock) and parts.clock.offset_ms:
         text = CLOCK_MOVED(offset_ms=parts.clock.offset_ms // 1000)
         found.append(Warned("clock_moved", text))

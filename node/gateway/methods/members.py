@@ -27,6 +27,7 @@ from node.common.rpc_errors import (
     format_bound,
     room_left,
 )
+from node.gateway.directory_access import has_directory
 from node.gateway.dispatch import Method, NoParams
 from node.gateway.labels import label_posting
 from node.gateway.methods.books import load_postings
@@ -42,6 +43,7 @@ from protocol.chain.receipt import decode_receipt
 from protocol.contracts import auth
 from protocol.contracts.assets.queries import query_asset, query_assets, query_statement
 from protocol.contracts.auth_rules import AuthRules
+from protocol.contracts.controls.sites import needs_two_operators
 from protocol.contracts.ledger.accounts import Side, account_key
 from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.queries import StatementEntry
@@ -67,6 +69,13 @@ SILENCE_SECONDS_MAX: Final = HEARTBEAT_BLOCK_SECONDS + 60
 """An observer that has had no block for longer takes the quorum for lost."""
 
 
+class GatewayForm(Form):
+    """A gateway that the ledger lists."""
+
+    origin: str
+    operator: str
+
+
 class Setup(Form):
     """Where a page is.
 
@@ -74,7 +83,9 @@ class Setup(Form):
     `chain` is the name in transactions, `domain` that of passkeys, `page` the digest of the files. Sign-ins
     count from `clock`, transactions from `time`, in seconds: on a chain of development the two can differ.
     `modules` are those that are on, with their titles in the caller's language. `hasQuorum` is false while
-    the node sees that no transaction can be confirmed.
+    the node sees that no transaction can be confirmed. A page moves to another of the `gateways` if this one
+    is not ready, and prefers one that has the directory. If `needsTwoOperators` is set, the back office stays
+    with its operator.
     """
 
     genesis_hash: str
@@ -97,6 +108,10 @@ class Setup(Form):
     chinese_words: str
     modules: list[dict[str, str]]
     has_quorum: bool = True
+    gateways: list[GatewayForm] = msgspec.field(default_factory=list)
+    is_ready: bool = True
+    has_directory: bool = False
+    needs_two_operators: bool = False
 
 
 class ActivityParams(Params):
@@ -184,6 +199,8 @@ async def get_setup(call: Call, params: NoParams) -> Setup:
     with call.state(call.height) as state:
         assets = read_query(call, state, query_assets.question(after=0))
         running = facts.registry.at(get_versions(View(state)))
+        has_rule = needs_two_operators(View(state))
+    addresses = call.service.read_addresses()
     return Setup(
         genesis_hash=to_hex(facts.genesis_hash),
         chain=facts.genesis.name,
@@ -191,7 +208,7 @@ async def get_setup(call: Call, params: NoParams) -> Setup:
         hrp=facts.hrp,
         utc_offset=facts.genesis.utc_offset_seconds,
         is_dev=facts.genesis.is_dev,
-        domain=site.domain or None,
+        domain=addresses.domain or None,
         page=load_page().digest,
         staff_page=load_staff_page().digest,
         staff_browser_keys=site.staff_browser_keys,
@@ -211,6 +228,10 @@ async def get_setup(call: Call, params: NoParams) -> Setup:
             for one in list_running(call)
         ],
         has_quorum=not isinstance(status, Status) or sees_quorum(status),
+        gateways=[GatewayForm(one.site, one.operator) for one in addresses.gateways],
+        is_ready=isinstance(status, Status) and status.ready,
+        has_directory=has_directory(call),
+        needs_two_operators=has_rule,
     )
 
 

@@ -9,6 +9,7 @@ from typing import Annotated, Any
 
 import msgspec
 
+from node.backoffice.controls.domain_change import check_domain_change
 from node.backoffice.upgrade_conflicts import check_no_conflict
 from node.client.json_values import from_hex, parse_network_address, to_hex
 from node.common.i18n.message import _
@@ -40,6 +41,7 @@ from protocol.chain.transaction import (
     decode_transaction,
     peek_id,
 )
+from protocol.contracts.controls.sites import get_domain
 from protocol.errors import Code, Rejected
 from protocol.merkle.proof import prove_item
 from protocol.params import JOB_INDEX_FIRST, TX_SIGNED_BYTES_MAX
@@ -349,6 +351,8 @@ def simulate_after(
             raise
         if receipt.is_ok:
             check_no_conflict(View(state), signed.tx.program, context.time_ms // 1_000)
+            present = get_domain(View(state)) or call.service.site.domain
+            check_domain_change(View(state), signed.tx.program, present)
     return receipt_form(receipt, call.facts)
 
 
@@ -477,7 +481,7 @@ METHODS: tuple[Method[Any], ...] = (
         ReceiptForm,
         "The receipt a transaction would have.",
         simulate_tx,
-        ("tx.voids_proposal", "tx.upgrade_approved"),
+        ("tx.voids_proposal", "tx.upgrade_approved", "tx.ends_passkeys"),
         access=Access(owner=owners.SOLE_ACTOR, if_books_public=True),
     ),
     Method("tx_getSignBytes", BodyParams, SignBytes, "What keys sign.", get_sign_bytes, access=PUBLIC),

@@ -1,8 +1,8 @@
 // Whether the ledger can confirm transactions. Both pages show the banner, and sign nothing while it shows.
 import { h, redraw } from './dom.js';
+import { getSetup } from './gateways.js';
 import { t } from './i18n.js';
 import { visit } from './me.js';
-import { call } from './rpc.js';
 
 const CHECK_MS = 10_000;
 const RECHECK_MS = 2_000;
@@ -26,7 +26,7 @@ export function noteQuorum({ hasQuorum }) {
 }
 
 function checkLater() {
-  const check = () => (document.hidden ? checkLater() : call('page_getSetup').then(noteQuorum, checkLater));
+  const check = () => (document.hidden ? checkLater() : getSetup().then(noteQuorum, checkLater));
   clearTimeout(timer);
   timer = setTimeout(check, lostAt === null ? CHECK_MS : RECHECK_MS);
 }

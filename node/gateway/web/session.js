@@ -1,6 +1,7 @@
 // The session: connect to the node, sign in, sign out.
 import { formatAddress, parseAddress } from './address.js';
 import { base64url, encode, hex, random, unhex } from './codec.js';
+import { getSetup } from './gateways.js';
 import { listKeys, sign, touch, vault } from './keys.js';
 import { forget, keep, me, visit } from './me.js';
 import { noteQuorum } from './quorum.js';
@@ -11,7 +12,7 @@ const SIGN_IN_SECONDS = 12 * 3_600 - 60;
 
 /** Ask the node who it is and what time it is. The first chain that this device sees stays pinned. */
 export async function meet() {
-  const coop = await call('page_getSetup');
+  const coop = await getSetup();
   if (me.coop && me.coop.genesisHash !== coop.genesisHash) throw new Refused('chain');
   keep({ coop });
   visit.isAway = !coop.isLive;
@@ -37,14 +38,16 @@ async function findPasskey() {
 export async function signIn() {
   if (!me.key) await findPasskey();
   const { address, asset, coop, key } = me;
+  const { gateway } = visit;
   const content = [
     unhex(coop.genesisHash),
-    location.hostname,
+    new URL(gateway).hostname,
     parseAddress(address),
     unhex(key),
     coop.clock + SIGN_IN_SECONDS,
   ];
   const proof = base64url(encode([content, await sign(tagged('sign_in', encode(content)))]));
+  if (gateway !== visit.gateway) throw new Refused('away'); // the next gateway could use this proof at the former
   const { membership, work } = await ask(
     { membership: ['members_byAccount', { account: address }], work: ['desk_getWork', { officer: address, asset }] },
     proof,

@@ -130,6 +130,7 @@ VERSION_2: Final = replace(
         key_records.NAMED_KEYS,
         sites.OPERATOR_RULE,
         sites.OFFICER_SITES,
+        sites.DOMAIN,
         reversal_holds.REVERSAL_HOLDS,
         freezes.VOTED_FREEZES,
         shortages.REPORTED_SHORTAGES,
@@ -151,6 +152,7 @@ VERSION_2: Final = replace(
         site_changes.begin_operator_rule,
         site_changes.end_operator_rule,
         site_changes.move_officers,
+        site_changes.set_domain,
     ),
     queries=(
         *CONTRACT.queries,

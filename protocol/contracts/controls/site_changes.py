@@ -1,4 +1,4 @@
-"""The methods that list sites, give officers their sites, and begin or end the two-operator rule."""
+"""The methods that record the domain, list sites, assign them, and begin or end the two-operator rule."""
 
 from typing import Annotated, Final
 
@@ -11,6 +11,7 @@ from protocol.contracts.controls.sites import (
     INSTALLED,
     OFFICER_SITES,
     OPERATOR_RULE,
+    DomainName,
     OperatorName,
     OperatorRule,
     SiteError,
@@ -38,7 +39,7 @@ _HOST_CHARACTERS: Final = f"abcdefghijklmnopqrstuvwxyz{_DIGITS}.-"
 _DEFAULT_PORTS: Final = {"https": "443", "http": "80"}
 
 
-def _is_origin(text: str) -> bool:
+def is_origin(text: str) -> bool:
     """Return whether a browser writes an origin like this. Any other spelling would lock its officers out."""
     scheme, _, rest = text.partition("://")
     host, colon, port = rest.partition(":")
@@ -47,6 +48,13 @@ def _is_origin(text: str) -> bool:
     return not colon or (
         port[:1] not in ("", "0") and not port.strip(_DIGITS) and port != _DEFAULT_PORTS[scheme]
     )
+
+
+def is_domain(text: str) -> bool:
+    """Return whether a browser can bind a passkey to a name. It cannot to an IP address."""
+    labels = text.split(".")
+    is_name = not text.strip(_HOST_CHARACTERS) and all(one and one.strip("-") == one for one in labels)
+    return is_name and len(labels) > 1 and bool(labels[-1].strip(_DIGITS))
 
 
 def _spell_operator(rule: OperatorRule, name: str) -> str:
@@ -80,10 +88,10 @@ def set_site(
     site: Annotated[SiteName, "such as https://north.example"],
     operator: Annotated[OperatorName, "empty: remove the site"],
 ) -> bool:
-    """List the address of a page with the operator who serves it, or remove one that no officer uses."""
+    """List the address of a gateway with the operator who serves it, or remove one that no officer uses."""
     view, rule = ctx.view, get_rule(ctx.view)
     operator, before = _spell_operator(rule, operator), _count_board_operators(view)
-    if not _is_origin(site) or operator == INSTALLED:
+    if not is_origin(site) or operator == INSTALLED:
         fail(SiteError.SITE, "controls.site_form", None, site)
     listed = [one for one in rule.sites if one.site != site]
     if operator:
@@ -94,6 +102,33 @@ def set_site(
         fail(Code.LIMIT, "controls.sites", sites.SITES_MAX, len(listed))
     OPERATOR_RULE.put(view, OPERATOR_RULE.prefix, replace(rule, sites=tuple(listed)))
     _check_board_keeps_two(view, before)
+    return True
+
+
+@method(
+    ID,
+    55,
+    Role(BOARD),
+    GOV,
+    gas=100,
+    pause_seconds_max=0,
+    voted_like=set_policy,
+    control=_BY_RESOLUTION,
+    zh="把通行密钥的域名定为{domain}，最多有{ends_passkeys}把通行密钥因此失效",
+)
+def set_domain(
+    ctx: Context,
+    domain: Annotated[DomainName, "such as lakeside.example"],
+    ends_passkeys: Annotated[Uint32, "at most so many stop working"],
+) -> bool:
+    """Record the domain of passkeys. Those that were made for another domain stop working.
+
+    *Rule*: gateways check `ends_passkeys` for whoever files or approves this, because counting all passkeys
+    could take more gas than a transaction has.
+    """
+    if not is_domain(domain):
+        fail(ControlsError.TERMS, "controls.domain_form", None, domain)
+    sites.DOMAIN.put(ctx.view, sites.DOMAIN.prefix, sites.Domain(domain))
     return True
 
 

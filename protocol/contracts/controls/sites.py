@@ -1,6 +1,7 @@
-"""The two-operator rule: the sites at which officers sign, and the operator on whom each officer depends.
+"""The co-op's domain and sites, and the two-operator rule: the operator on whom each officer depends.
 
-A site is the origin of an operator's page, or `installed` for an officer who signs only with `coop`.
+A site is the origin of an operator's page, or `installed` for an officer who signs only with `coop`. The
+listed sites are the co-op's gateways, between which the web apps move.
 """
 
 from collections.abc import Iterable
@@ -29,6 +30,7 @@ MOVE_METHOD: Final = 54
 """The number of `move_officers`, which any director or supervisor may veto."""
 
 SiteName: TypeAlias = Annotated[str, Text("site", 64)]
+DomainName: TypeAlias = Annotated[str, Text("domain", 64)]
 OperatorName: TypeAlias = Annotated[str, Text("name", 32)]
 
 
@@ -60,8 +62,15 @@ class OfficerSite(Record):
     ] = ()
 
 
+class Domain(Record):
+    """The domain to which the passkeys of members and officers belong."""
+
+    domain: DomainName
+
+
 OPERATOR_RULE: Final = Table(ID, 50, "operator_rule", (), OperatorRule)
 OFFICER_SITES: Final = Table(ID, 51, "officer_site", (data_key("officer", 20),), OfficerSite)
+DOMAIN: Final = Table(ID, 52, "domain", (), Domain)
 
 
 @event(ID, 50, zh="{officer}的签名站点已设为{site}")
@@ -101,6 +110,12 @@ class SiteError(ContractError):
 def get_rule(view: View) -> OperatorRule:
     """Return the rule. It costs no gas, so that earlier versions can ask too."""
     return OPERATOR_RULE.peek(view, OPERATOR_RULE.prefix) or OperatorRule()
+
+
+def get_domain(view: View) -> str:
+    """Return the domain of passkeys, or nothing if the co-op has recorded none."""
+    row = DOMAIN.peek(view, DOMAIN.prefix)
+    return "" if row is None else row.domain
 
 
 def needs_two_operators(view: View) -> bool:

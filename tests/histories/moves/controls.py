@@ -132,6 +132,11 @@ def use_two_operators(history):
     history.call("controls.end_operator_rule")
 
 
+@moves.add("set_domain", weight=0.05)
+def record_domain(history):
+    history.call("controls.set_domain", domain=history.pick("lakeside.example", "hillside.example"))
+
+
 @moves.add("set_limits", "reset_limits", weight=0.2)
 def change_limits(history):
     terms = {"duty": history.pick(DutyKind.PAYMENT, DutyKind.JOURNAL_ENTRY, DutyKind.WAIVER), "asset": 1}

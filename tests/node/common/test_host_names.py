@@ -5,7 +5,7 @@ import pytest
 from node.cli.member.notices import _make_contact
 from node.client.rpc import _parse_address
 from node.common.failure import Failure
-from node.gateway.access import parse_origin
+from node.common.host_names import parse_origin
 
 
 @pytest.mark.parametrize(

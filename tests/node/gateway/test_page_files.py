@@ -7,6 +7,7 @@ import struct
 import pytest
 from starlette.requests import Request
 
+from node.common.web_addresses import WebAddresses
 from node.gateway import server
 from node.gateway.page_files import FOLDER, Site, load_page, load_staff_page
 from node.gateway.page_script import join_modules, strip_layout
@@ -37,10 +38,10 @@ def test_nothing_else_is_served(gateway):
     for path in (f"/page/{PAGE.digest}/%2e%2e/config.py", "/page/0000000000000000/main.js", "/page/"):
         assert gateway.request("GET", path).status_code == 404
     assert gateway.request("GET", "/", headers={"host": "other.example"}).status_code == 403
-    off = Pages(Site(is_served=False, origins=("https://south.example",)), "lakeside-1")
-    assert off.answer(Request({"type": "http", "path": "/"})).status_code == 404
+    off, addresses = Pages(Site(is_served=False), "lakeside-1"), WebAddresses("", ("https://south.example",))
+    assert off.answer(Request({"type": "http", "path": "/"}), addresses).status_code == 404
     assert (
-        off.answer(Request({"type": "http", "path": RELATED_ORIGINS})).body
+        off.answer(Request({"type": "http", "path": RELATED_ORIGINS}), addresses).body
         == b'{"origins": ["https://south.example"]}'
     )
 
@@ -83,7 +84,9 @@ def test_only_layout_is_stripped():
 
 @pytest.mark.parametrize(("set_name", "shown"), [("Lakeside SACCO", "Lakeside SACCO"), ("", "lakeside-1")])
 def test_the_home_screen_icon_bears_the_name_of_the_co_op(set_name, shown):
-    answer = Pages(Site(name=set_name), "lakeside-1").answer(Request({"type": "http", "path": MANIFEST}))
+    answer = Pages(Site(name=set_name), "lakeside-1").answer(
+        Request({"type": "http", "path": MANIFEST}), WebAddresses()
+    )
     assert json.loads(answer.body)["name"] == shown
 
 

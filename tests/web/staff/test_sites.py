@@ -15,6 +15,7 @@ from tests.node.cli.member.december import (  # noqa: F401
     december_coop,
     write_credit,
 )
+from tests.protocol.contracts.controls.two_operators import assign_sites
 from tests.protocol.founded import c
 from tests.protocol.ledger_world import person
 from tests.web.staff import bank_steps as steps
@@ -22,6 +23,7 @@ from tests.web.staff.books import select
 from tests.web.staff.inspection import inspect
 from tests.web.staff.office import open_office
 from tests.web.staff.test_keys import APPROVE
+from tests.web.test_troubles import meddle
 
 # ruff: noqa: F811
 
@@ -119,3 +121,18 @@ def test_officers_sign_at_their_own_sites_and_need_both(december, browser):
         third.click("Decline", selector=".decide button")
         third.sign()
         assert coop.ask("controls", "request", number) is None
+
+
+def test_under_the_rule_the_back_office_stays_with_its_operator(december, browser):
+    def find_gateway_without_north(path):
+        device = office.make_laptop().open(north + path)
+        device.send("Network.setExtraHTTPHeaders", headers={})
+        meddle(device, "page_getSetup", "if (url.includes('north')) throw 0; return send()")
+        return device.call("me gateways", "(m) => m.getSetup().catch(() => {}).then(() => m.visit.gateway)")
+
+    with open_office(december, browser) as office:
+        north, south = serve_two_sites(office)
+        assign_sites(december.coop, (C,), north, south)
+        assert find_gateway_without_north("/staff") == south
+        december.coop.checked(A, c("controls.begin_operator_rule"))
+        assert [find_gateway_without_north(path) for path in ("/staff", "/")] == [north, south]

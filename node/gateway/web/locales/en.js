@@ -22,6 +22,7 @@ export const TEXTS = {
   halted: 'Transactions are unavailable at the moment',
   haltedNote:
     'Too few of the co-op’s servers are online to confirm them. Your money is safe. This notice disappears when service resumes.',
+  moved: 'Your usual server is unavailable, so you are connected through {host}.',
   asOf: 'As of {time}',
   pageChanged: 'A new app version is available: {page}. You can confirm this version at the counter.',
   takePage: 'Update now',

@@ -18,6 +18,7 @@ export const TEXTS = {
   readOnly: '仅可查看',
   halted: '暂时不能办理业务',
   haltedNote: '本社在线的服务器不足，无法确认业务。您的资金不受影响。恢复后，这条提示会自动消失。',
+  moved: '您常用的服务器暂时不可用，现已改连 {host}。',
   asOf: '截至 {time}',
   pageChanged: '有新版本：{page}。请向柜台核对版本号。',
   takePage: '立即更新',

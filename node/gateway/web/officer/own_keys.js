@@ -7,7 +7,7 @@ import { h } from '../dom.js';
 import { t } from '../i18n.js';
 import { DEVICE, PASSKEY, checkNumber, isEncrypted, schemeOf } from '../keys.js';
 import { drawCode, formatCode } from '../letter.js';
-import { me } from '../me.js';
+import { me, visit } from '../me.js';
 import { hint, icon, row, rows } from '../parts.js';
 import { Refused, call } from '../rpc.js';
 import { scanButton } from '../scan.js';
@@ -123,7 +123,7 @@ function addButton(own) {
     hint(t('keys.add.note')),
     { name: 'check', label: t('keys.add.code'), read: readCodeOrKey, wrong: t('keys.add.wrong'), inputmode: 'numeric' },
     scanButton((text) => submit({ check: readCodeOrKey(text) })),
-    h('details.technical', h('summary', t('keys.add.link')), h('p.ref', `${location.origin}/staff#link/${me.address}`)),
+    h('details.technical', h('summary', t('keys.add.link')), h('p.ref', `${visit.gateway}/staff#link/${me.address}`)),
   ];
   return askButton(t('keys.add'), fields, submit, 'second');
 }

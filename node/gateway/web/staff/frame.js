@@ -4,6 +4,7 @@ import { button, closeSheet, currentTask, openSheet } from '../controls.js';
 import { go, h } from '../dom.js';
 import { languages, leaveButton, preference } from '../entrance.js';
 import { skipButton } from '../frame.js';
+import { movedNotice } from '../gateways.js';
 import { t } from '../i18n.js';
 import { me, visit } from '../me.js';
 import { quorumBanner } from '../quorum.js';
@@ -96,6 +97,7 @@ function notices(open) {
     { role: 'status' },
     visit.isAway && banner('bad', t('staff.away'), t('staff.away.note')),
     quorumBanner(),
+    movedNotice(),
     open !== 'keys' && keyWarnings(),
     me.coop && me.coop.staffPage !== DIGEST && banner('warn', t('staff.newVersion'), update),
     isUnsettled && banner('warn', t('staff.unsettled'), t('unknownNote'), ' ', button(t('askAgain'), askAgain, 'link')),

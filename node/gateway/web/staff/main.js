@@ -3,6 +3,7 @@ import { askAgain } from '../act.js';
 import { attempt, button, clearDraft, closeSheet, currentTask, refusal, refusals } from '../controls.js';
 import { h } from '../dom.js';
 import { drawPage } from '../frame.js';
+import { storePage } from '../gateways.js';
 import { applyPreferences, t } from '../i18n.js';
 import { me, visit } from '../me.js';
 import { beginLoading, endLoading, renewAfterBlock } from '../pending.js';
@@ -165,6 +166,7 @@ async function renew() {
   if (user.address && (!visit.proof || user.address !== me.address)) return lock();
   if (findRoute() !== shown.route && !visit.isAway && !shown.problem) return renew();
   timer = setTimeout(renew, isOutdated ? 0 : visit.isAway ? RENEW_AWAY_MS : RENEW_MS);
+  if (me.coop?.gateways?.length > 1) storePage('/staff-sw.js', '/staff');
   draw();
   if (!shown.wasDrawn && !shown.problem) {
     shown.wasDrawn = true;

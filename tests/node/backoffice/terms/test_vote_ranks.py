@@ -54,7 +54,7 @@ RANKS = {
         members.delay_role surplus.set_rules auth.set_fee registry.return_to_raft registry.cancel_return
         registry.take_over controls.set_limits controls.reset_limits controls.set_cash_ceiling
         controls.accept_pair controls.set_sole controls.end_operator_rule controls.move_officers
-        controls.set_site controls.assign_site controls.begin_operator_rule""",
+        controls.set_domain controls.set_site controls.assign_site controls.begin_operator_rule""",
 }
 LOSSES = {name: loss for loss, names in RANKS.items() for name in names.split()}
 

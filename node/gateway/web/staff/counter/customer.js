@@ -19,7 +19,8 @@ const isOfStaff = ({ method, params }) => /^staff_|^directory_search/.test(metho
 /** The proof of node/gateway/sign_in.py by letter and teller together. */
 function prove({ file, key, sign }) {
   const { genesisHash, clock } = me.coop;
-  const content = [unhex(genesisHash), location.hostname, parseAddress(file.address), key, clock + VISIT_SECONDS];
+  const { hostname } = new URL(visit.gateway);
+  const content = [unhex(genesisHash), hostname, parseAddress(file.address), key, clock + VISIT_SECONDS];
   return `${base64url(encode([content, sign(sha256(tagged('sign_in', encode(content))))]))}.${visit.proof}`;
 }
 

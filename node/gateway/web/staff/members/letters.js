@@ -5,7 +5,7 @@ import { button, draft, write } from '../../controls.js';
 import { h } from '../../dom.js';
 import { t } from '../../i18n.js';
 import { drawCode, formatCode, letterKey, readCode } from '../../letter.js';
-import { me } from '../../me.js';
+import { me, visit } from '../../me.js';
 import { qrPicture } from '../../qr.js';
 import { Refused, call } from '../../rpc.js';
 import { weave } from '../../weave.js';
@@ -42,7 +42,8 @@ export const keepLetter = (address, code) => void unprinted.set(address, code);
 
 /** @param {{address: string, member: number, name?: string}} person */
 export function printLetter({ address, member, name }) {
-  const [code, page] = [formatCode(me.coop.chain, unprinted.get(address)), `${location.origin}/`];
+  const [code, page] = [formatCode(me.coop.chain, unprinted.get(address)), `${visit.gateway}/`];
+  const others = me.coop.gateways.map(({ origin }) => origin).filter((origin) => origin !== visit.gateway);
   const steps = [t('members.letter.scan', { page }), t('members.letter.weave'), t('members.letter.show')];
   printDocument(
     { title: t('members.letter.title') },
@@ -55,6 +56,7 @@ export function printLetter({ address, member, name }) {
         'ol',
         steps.map((step) => h('li', step)),
       ),
+      others.length > 0 && h('p', t('members.letter.others', { others: others.join(', ') })),
       h('p', t('members.letter.keep')),
     ),
   );

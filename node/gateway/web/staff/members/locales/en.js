@@ -196,6 +196,7 @@ export const TEXTS = {
   'members.letter.scan': 'Scan this with your phone, or open {page} and enter the activation code.',
   'members.letter.weave': 'The page must show the same woven pattern as this activation letter.',
   'members.letter.show': 'Show your phone and your ID documents at the counter.',
+  'members.letter.others': 'If that address does not open, use another of the co-op’s: {others}.',
   'members.letter.keep':
     'Keep this activation letter at home: you need it to recover your account if you lose your phone. If you have no phone, use it as your card at the counter. A teller who has seen the code could use it again, so ask for a receipt each time and check it against your statement.',
   'members.letter.ready': 'The activation letter is ready.',

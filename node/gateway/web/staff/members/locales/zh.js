@@ -190,6 +190,7 @@ export const TEXTS = {
   'members.letter.scan': '用手机扫描二维码，或者打开 {page} 输入开户码。',
   'members.letter.weave': '页面上的花纹必须与这封开户信一致。',
   'members.letter.show': '到柜台出示手机和证件。',
+  'members.letter.others': '如果这个网址打不开，请改用本社的其他网址：{others}。',
   'members.letter.keep':
     '请把这封开户信收在家里：手机丢了，要靠它找回账户。没有手机的，可以凭它到柜台办理业务。看过开户码的出纳还能再用它，所以每次都请索取收据，并与对账单核对。',
   'members.letter.ready': '开户信已生成。',

@@ -85,6 +85,8 @@ export const TEXTS = {
   'system.kind.data_damaged': 'Some data on this server is damaged.\nIts operator must check the disk.',
   'system.kind.backup_old':
     'This server has no recent backup.\nAsk its operator to make one, and to schedule one for every day.',
+  'system.kind.domain_differs':
+    'This server has a setting that contradicts the co-op’s domain.\nIt is ignored. Ask the operator to remove it.',
   'system.kind.no_controls':
     'Internal control is not switched on.\nOne officer can move money alone until the members adopt it.',
   'system.kind.clock_moved': 'This server’s clock has been moved.\nThat is meant only for trials.',

@@ -74,6 +74,7 @@ export const TEXTS = {
   'system.kind.surplus_list': '本服务器计算盈余分配时出现问题。\n请运营方检查。',
   'system.kind.data_damaged': '本服务器有数据损坏。\n请运营方检查磁盘。',
   'system.kind.backup_old': '本服务器最近没有备份。\n请运营方立即备份，并安排每日备份。',
+  'system.kind.domain_differs': '这台服务器有一项设置与本社登记的域名不符。\n该设置不起作用，请运营方删除。',
   'system.kind.no_controls': '内部控制尚未启用。\n社员表决启用前，一名任职人员就能单独动用资金。',
   'system.kind.clock_moved': '本服务器的时钟被调整过。\n这只应在试用时出现。',
   'system.kind.other': '本服务器还有其他警告。\n运营方可在技术细节中查看。',

@@ -23,7 +23,7 @@ from protocol.contracts.savings import records as savings
 from protocol.contracts.shares import records as shares
 from protocol.contracts.treasury import records as treasury
 from protocol.contracts.treasury.bookings import BOOKING_COUNTER
-from protocol.vm.contract import Registry
+from protocol.modules.bridge import first as bridge
 from protocol.vm.tables import Table
 from protocol.vm.view import View
 
@@ -49,14 +49,24 @@ COUNTERS: Final[tuple[tuple[Table[Any], str], ...]] = (
 removed."""
 
 
-def apply_restart(view: View, registry: Registry, skip: int) -> None:
-    """Drop a scheduled change of validators, and advance the counters that the running contracts have."""
+def apply_restart(view: View, skip: int) -> None:
+    """Drop a scheduled change of validators, and advance the counters.
+
+    That includes those of contracts that do not run yet, because the lost blocks may have adopted them.
+    """
     clear_change(view)
     if not skip:
         return
-    running = {table.prefix for contract in registry.contracts for table in contract.tables}
     for table, field in COUNTERS:
-        if table.prefix in running:
-            table.put_count(view, field, table.get_count(view, field) + skip)
-    if receipts.RECEIPT_COUNTERS.prefix in running:
-        receipts.skip_numbers(view, skip)
+        table.put_count(view, field, table.get_count(view, field) + skip)
+    receipts.skip_numbers(view, skip)  # The numbers of employers follow from this too.
+    _skip_packets(view, skip)
+
+
+def _skip_packets(view: View, skip: int) -> None:
+    """Another co-op remembers each packet that it has paid, and that record would close a new payment."""
+    counts = bridge.MODULE.kept.counts
+    key = counts.table.key(bridge.PAYMENTS.table.number)
+    row = counts.table.get(view, key)
+    newest = 0 if row is None else counts.make(counts.read(row)).newest
+    counts.table.put(view, key, (counts.schema, newest + skip))

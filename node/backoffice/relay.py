@@ -122,7 +122,12 @@ class Side:
         self.seals: list[Certified] = []
 
     def read_epochs(self) -> None:
-        """Fetch the seals that are new."""
+        """Fetch the seals that are new, or all if a restart has replaced the newest one that is known."""
+        if self.seals:
+            known = to_hex(codec.encode(self.records[-1].to_value()))
+            page = _call(self.client, _Seals, "chain_getEpochs", first=len(self.seals), limit=1)
+            if [seal.record for seal in page.seals] != [known]:
+                self.records, self.seals = [self.genesis.epoch], []
         for __ in range(SEAL_PAGES):
             page = _call(self.client, _Seals, "chain_getEpochs", first=len(self.records))
             for seal in page.seals:

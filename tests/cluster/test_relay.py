@@ -302,7 +302,7 @@ def test_the_relay_shows_the_seals_of_new_epochs(coops):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("coops", [1], indirect=True)
-def test_the_relay_buys_gas_and_shows_a_restart(coops, capsys, tmp_path):
+def test_the_relay_buys_gas_and_follows_a_restart_after_a_vote(coops, capsys, tmp_path):
     here, valley = coops
     here.connect(valley)
     valley.connect(here)
@@ -318,8 +318,7 @@ def test_the_relay_buys_gas_and_shows_a_restart(coops, capsys, tmp_path):
     valley.run(transfer.instruction(ADA, CY, CURRENCY_NUMBER, 1, None))  # the first block of the new epoch
     run_round(here.net.home, valley.door.url)
     assert f"coop bridge trust {PEER} {epoch} MOST" in capsys.readouterr().err
-    assert (here.peer()["state"], here.outcomes()[-1]) == ("frozen", "on_the_way")
-    here.send(BO, 1, Error.FROZEN)
+    assert (here.peer()["state"], here.outcomes()[-1]) == ("open", "on_the_way")
     here.decide(bridge.trust.instruction(PEER, bytes.fromhex(epoch[2:]), 500_000))
     here.relay_until(valley, ["done"] * len(here.outcomes()))
     assert valley.gained(BO) == int(here.peer()["owed"])

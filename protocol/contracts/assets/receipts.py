@@ -108,7 +108,12 @@ _UNUSED_TILL: Final = RECEIPT_COUNTERS.key(bytes(20), 0)
 def count_receipts(view: View, teller: Address, asset: int) -> int:
     """Return the number of a till's newest receipt, or 0. After a restart, it is the last one skipped."""
     row = RECEIPT_COUNTERS.get(view, RECEIPT_COUNTERS.key(teller, asset))
-    row = row or RECEIPT_COUNTERS.peek(view, _UNUSED_TILL)
+    return count_skipped(view) if row is None else row.receipts
+
+
+def count_skipped(view: View) -> int:
+    """Return how many numbers all restarts of the chain have skipped together."""
+    row = RECEIPT_COUNTERS.peek(view, _UNUSED_TILL)
     return 0 if row is None else row.receipts
 
 

@@ -9,6 +9,7 @@ from protocol.builtins import LATEST
 from protocol.chain.restart import make_record, make_restart
 from protocol.chain.validators import EngineKind
 from protocol.contracts.assets import receipts
+from protocol.contracts.bank.payout_records import PAYOUT_COUNTER
 from protocol.contracts.members.records import MEMBERS
 from protocol.restart_block import COUNTERS
 from protocol.vm.view import View
@@ -83,6 +84,15 @@ def test_two_restarts_from_one_backup_repeat_no_number(tmp_path, form):
     coop.wait(DAY)
     coop.elect("board", [*coop.directors[:2], person(f"newcomer {minutes}")])
     assert "board" in coop.offices(person(f"newcomer {minutes}")), "a vote's roll crosses the gap"
+
+
+def test_a_contract_that_only_the_lost_blocks_adopted_skips_its_numbers_too(tmp_path):
+    coop = StoredCoop(tmp_path / "store", members=5, form=1)
+    restart(coop)
+    coop.run()
+    view = View(coop.state)
+    assert PAYOUT_COUNTER.get_count(view, "payouts") == 1_000
+    assert receipts.count_receipts(view, person("till").address, 1) == 1_000
 
 
 def test_a_restart_of_an_earlier_release_changes_no_counter(tmp_path):

@@ -6,7 +6,8 @@ import pytest
 
 from node.devtools.testkit.kit import CNY, Coop, Refused
 from node.devtools.testkit.scenarios.bridge import HOUR, PEER, connect, deliver, prove, send, show, sign
-from protocol.chain.validators import NO_HASH
+from protocol.chain.restart import make_restart
+from protocol.chain.validators import NO_HASH, EngineKind
 from protocol.errors import Code
 from protocol.modules.bridge import first as bridge
 from protocol.modules.bridge.first import (
@@ -21,6 +22,8 @@ from protocol.modules.bridge.first import (
 )
 from protocol.modules.bridge.words import Error
 from protocol.plugin.v2 import SignedHeader
+from protocol.restart_block import apply_restart
+from protocol.vm.view import View
 from tests.protocol.modules.examples import check_all, examples_of
 from tests.protocol.modules.two_coops import METHODS, TwoCoops
 
@@ -213,3 +216,32 @@ def test_a_refund_neither_needs_room_in_the_limit_nor_makes_any(coop):
     valley.wait(seconds=HOUR)
     assert prove(coop, packet, show(valley)) == Outcome.BACK
     assert coop.ask(bridge.query_peer, PEER).room == 0
+
+
+def test_after_a_restart_no_payment_is_closed_by_the_delivery_of_a_lost_one():
+    """The lost blocks sent 300.00 to Ana's sister. Then Ana sends 200.00 to her brother."""
+    lost, restored = Coop(bridge.MODULE), Coop(bridge.MODULE)
+    valley, _ = connect(lost, purse=1_000_00), connect(restored)
+    sister, brother = valley.members("sister", "brother")
+    deliver(valley, send(lost, sister, 300_00), show(lost))
+
+    last, first = show(restored), restored.genesis.epoch
+    record = make_restart(last.header, EngineKind.RAFT, first.validators, 1_000)
+    view = View(restored.state)
+    apply_restart(view, 1_000)
+    restored._write(view.collect_writes())
+    packet = send(restored, brother, 200_00)
+    with restored.refuses(Error.EARLY):
+        prove(restored, packet, show(valley))
+
+    # Anybody could have written this restart, so the valley follows it only after its members' vote.
+    later = show(restored, record)
+    with valley.refuses(Error.HEADER):
+        valley.call(valley.officer, bridge.show_restart, PEER, last.signed, later.signed)
+    with valley.refuses(Error.HEADER):
+        deliver(valley, packet, later)
+    valley.vote(bridge.trust, PEER, record.compute_hash(), 5_000_00)
+    deliver(valley, packet, later)
+    assert prove(restored, packet, show(valley)) == Outcome.DONE
+    assert (restored.gained(restored.member("ana")), valley.gained(brother)) == (-200_00, 200_00)
+    check_all(restored, bridge.MODULE)

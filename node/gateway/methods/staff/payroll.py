@@ -42,7 +42,7 @@ from protocol.contracts.bank.records import BATCHES
 from protocol.contracts.bank.references import format_reference
 from protocol.contracts.controls import requests
 from protocol.contracts.controls.records import REQUESTS
-from protocol.contracts.mandates import BY_EMPLOYER, EMPLOYERS, EMPLOYERS_MAX, MANDATES, find_employer
+from protocol.contracts.mandates import BY_EMPLOYER, EMPLOYER_NUMBER_MAX, EMPLOYERS, MANDATES, find_employer
 from protocol.contracts.members.records import get_member
 from protocol.params import AMOUNT_MAX
 from protocol.vm.view import View
@@ -52,7 +52,7 @@ _FILES_AT_ONCE: Final = 100
 _RECENT_LISTS: Final = 2
 """A schedule may also name members who are only on so many earlier lists, having ended their mandate."""
 
-EmployerParam: TypeAlias = Annotated[int, msgspec.Meta(ge=1, le=EMPLOYERS_MAX)]
+EmployerParam: TypeAlias = Annotated[int, msgspec.Meta(ge=1, le=EMPLOYER_NUMBER_MAX)]
 
 
 class PayrollMonthParams(Params):

@@ -1,6 +1,9 @@
 """Employers, whom the board decides on, and the mandates that members sign."""
 
+from typing import Final
+
 from protocol.contracts.allocation import Part, Target, is_target
+from protocol.contracts.assets.receipts import count_skipped
 from protocol.contracts.assets.records import get_asset
 from protocol.contracts.bank.payroll_errors import PayrollError
 from protocol.contracts.bank.payroll_records import get_employer
@@ -8,6 +11,7 @@ from protocol.contracts.bank.records import ID
 from protocol.contracts.lending.product_options import DUE_DAY_MAX, LAST_DAY
 from protocol.contracts.lending.products import create_product
 from protocol.contracts.mandates import (
+    EMPLOYER_NUMBER_MAX,
     EMPLOYERS,
     EMPLOYERS_MAX,
     MANDATES,
@@ -29,13 +33,17 @@ from protocol.vm.records import Inline, Record, replace
 from protocol.vm.values import Page
 from protocol.vm.view import View
 
+SKIP_PER_EMPLOYER: Final = 25
+"""An employer's number has only 16 bits, so a restart skips one for so many numbers of other records."""
+
 
 @method(ID, 45, *DECIDERS, gas=200, voted_like=create_product, zh="与{name}开办工资代扣，发薪日为{pay_day}")
 def add_employer(ctx: Context, terms: Inline[EmployerTerms]) -> EmployerId:
     """Add an employer for payroll check-off; returns its number."""
-    number = sum([1 for _ in EMPLOYERS.scan(ctx.view)]) + 1
-    if number > EMPLOYERS_MAX:
-        fail(PayrollError.EMPLOYER_TERMS, "bank.employers", EMPLOYERS_MAX, number)
+    count = sum([1 for _ in EMPLOYERS.scan(ctx.view)]) + 1
+    if count > EMPLOYERS_MAX:
+        fail(PayrollError.EMPLOYER_TERMS, "bank.employers", EMPLOYERS_MAX, count)
+    number = count + min(count_skipped(ctx.view) // SKIP_PER_EMPLOYER, EMPLOYER_NUMBER_MAX - EMPLOYERS_MAX)
     get_asset(ctx.view, terms.asset)
     _put_employer(ctx.view, number, terms)
     return number

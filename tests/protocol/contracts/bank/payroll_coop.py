@@ -54,32 +54,32 @@ def run_jobs(coop):
     raise AssertionError("the jobs do not end")
 
 
-def make_deduction_list(coop, month=None):
+def make_deduction_list(coop, month=None, employer=1):
     """Have the chain make a list; returns the amounts that it asks of each member."""
     month = month or compute_month(coop.today)
-    coop.do(coop.bookkeeper, c("bank.make_deduction_list", 1, month))
+    coop.do(coop.bookkeeper, c("bank.make_deduction_list", employer, month))
     run_jobs(coop)
-    rows = LIST_ROWS.scan(View(coop.state), 1, month, coop.today)
+    rows = LIST_ROWS.scan(View(coop.state), employer, month, coop.today)
     return {LIST_ROWS.parts(key)[-1]: [part.amount for part in one.asked] for key, one in rows}
 
 
-def schedule_calls(coop, amounts, month=None, total=None):
+def schedule_calls(coop, amounts, month=None, total=None, employer=1):
     """Return the call that accepts a schedule of people, or None for nobody, and the calls of its parts."""
     month = month or compute_month(coop.today)
     listing, parts = make_list([Deduction(coop.number.get(one, 0), amount) for one, amount in amounts])
     total = total or sum(amount for _, amount in amounts)
     entering = [
-        c("bank.enter_schedule", 1, month, one.number, tuple(map(to_value, one.rows)), one.proof)
+        c("bank.enter_schedule", employer, month, one.number, tuple(map(to_value, one.rows)), one.proof)
         for one in parts
     ]
-    return c("bank.accept_schedule", 1, month, total, *to_value(listing)), entering
+    return c("bank.accept_schedule", employer, month, total, *to_value(listing)), entering
 
 
-def remit(coop, amounts, month=None):
+def remit(coop, amounts, month=None, employer=1):
     month = month or compute_month(coop.today)
-    accept, parts = schedule_calls(coop, amounts, month)
+    accept, parts = schedule_calls(coop, amounts, month, employer=employer)
     assert by_two(coop, accept) == 0
-    batch = coop.ask("bank", "schedule", 1, month).batch
+    batch = coop.ask("bank", "schedule", employer, month).batch
     while (found := batch_of(coop, batch)).state == BatchState.POSTING:
         coop.do(coop.treasurers[0], parts[found.done // PART_ROWS])
     run_jobs(coop)

@@ -4,6 +4,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from node.backoffice.bank.targets import find_holder
+from protocol.chain.restart import SKIP_MAX
 from protocol.contracts.bank.errors import BankError
 from protocol.contracts.bank.lists import make_list
 from protocol.contracts.bank.payroll.distribution import compute_share, plan_split
@@ -12,9 +14,10 @@ from protocol.contracts.bank.payroll_records import ROW_GAS_MAX, SCHEDULE_ROWS_M
 from protocol.contracts.bank.records import Target, TargetKind
 from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.lending.records import INSTALMENTS
-from protocol.contracts.mandates import EMPLOYERS_MAX, MANDATE_SAVINGS_MAX
+from protocol.contracts.mandates import EMPLOYER_NUMBER_MAX, EMPLOYERS_MAX, MANDATE_SAVINGS_MAX
 from protocol.errors import Code, Rejected
 from protocol.money import add_months, date_from_days, split_by_largest_remainder
+from protocol.restart_block import apply_restart
 from protocol.vm.program import NO_ACTOR, literal
 from protocol.vm.records import to_value
 from protocol.vm.view import View
@@ -352,6 +355,33 @@ def test_the_numbers_of_employers_and_of_a_mandates_savings_accounts_are_limited
         assert coop.resolve(*adding[first : first + 50])[1] == 0
     assert len(coop.ask("bank", "employers")) == EMPLOYERS_MAX
     assert coop.request(coop.directors[-1], adding[0]).code == PayrollError.EMPLOYER_TERMS
+
+
+def restart_and_add(coop, name, *skips):
+    """Return the number of an employer that is added after some restarts."""
+    view = View(coop.state)
+    for skip in skips:
+        apply_restart(view, skip)
+    coop.state.apply(view.collect_writes())
+    assert coop.resolve(c("bank.add_employer", name, 1, 28))[1] == 0
+    return next(one.employer for one in coop.ask("bank", "employers") if one.name == name)
+
+
+def test_after_a_restart_the_reference_of_a_lost_employer_names_nobody():
+    lost, coop = employed(), employed()
+    mill, farm = restart_and_add(lost, "Mill"), restart_and_add(coop, "Farm", 51_400)
+    assert (mill, farm) == (2, 2 + 51_400 // 25)
+    holders = [find_holder(View(coop.state), 1, Target(TargetKind.EMPLOYER, one)) for one in (1, mill, farm)]
+    assert holders == [0, None, 0]
+
+    one = coop.staff[0]
+    join(coop, one, 400_00, employer=farm)
+    make_deduction_list(coop, employer=farm)
+    remit(coop, [(one, 400_00)], employer=farm)
+    import_rows(coop, [row(coop, 400_00, Target(TargetKind.EMPLOYER, farm))])
+    run_jobs(coop)
+    assert saved(coop, one) == 400_00
+    assert restart_and_add(coop, "Mill", *[SKIP_MAX] * 7) == EMPLOYER_NUMBER_MAX - EMPLOYERS_MAX + 3
 
 
 def test_each_method_has_a_gas_case():

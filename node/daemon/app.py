@@ -93,7 +93,7 @@ from node.daemon.wakeup import Wakeup
 from node.store.bootstrap import open_store
 from node.store.executor import Executor, explain_missing
 from node.store.previous_database import drop_passed
-from node.store.restart import begin_epoch
+from node.store.restart import begin_epoch, list_restarts
 from node.store.snapshot_files import SnapshotFolder
 from node.store.snapshots import adopt_snapshot
 from node.store.store import Store
@@ -356,6 +356,7 @@ class Daemon:
             version_of=self._version_of,
             is_caught_up=lambda: is_caught_up(self),
             now=lambda: self.executor.compute_now(self.agreed_clock.wall_ms()),
+            list_restarts=lambda: list_restarts(self.store),
         )
 
     def _ballot_shares(self) -> BallotShares:

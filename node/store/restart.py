@@ -4,7 +4,7 @@ from node.common.errors import OperationError
 from node.common.i18n.message import _
 from node.common.log import get_logger
 from node.store.store import Store
-from protocol.chain.restart import is_restart
+from protocol.chain.restart import find_skip, is_restart
 from protocol.chain.validators import EpochRecord
 from protocol.types import Hash32
 
@@ -29,6 +29,17 @@ def check_accepted(record: EpochRecord, accepted: tuple[Hash32, ...]) -> None:
                 "add the hash to the setting accepted_restarts"
             ),
         )
+
+
+def list_restarts(store: Store) -> list[Hash32]:
+    """List the hashes of the restarts in a database, without the subset restarts of earlier releases."""
+    with store.sound() as chain:
+        seals = [chain.seal(number) for number in range(1, chain.last_epoch + 1)]
+    return [
+        seal.record.compute_hash()
+        for seal in seals
+        if find_skip(seal.header.genesis_hash, seal.header.compute_id(), seal.record) is not None
+    ]
 
 
 def begin_epoch(store: Store, record: EpochRecord) -> None:

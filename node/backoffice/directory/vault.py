@@ -4,6 +4,7 @@
     directory/uploads/          items that no transaction has named yet
     directory/time              the time of the newest block that the folder has followed
     directory/dismissed         the time of the block at which the node found its role ended
+    directory/restarts          the restarts of the chain that the folder has followed
 
 Each folder is a `Vault`. The gateway adds uploads and reads; only the daemon moves and wipes.
 """
@@ -155,6 +156,20 @@ class DirectoryVault:
         """Record the time of a block before following it."""
         self._make_folders()
         write_whole(self.folder / "time", b"%d" % time_ms)
+
+    def follow_restarts(self, restarts: Iterable[Hash32], time_ms: int) -> None:
+        """Forget all times after the newest block, if a restart that is new here may have given them up."""
+        path = self.folder / "restarts"
+        known = set(path.read_bytes().split()) if path.exists() else set()
+        if not (new := {one.hex().encode() for one in restarts} - known):
+            return
+        self.save_time_ms(min(self.load_time_ms(), time_ms))
+        self.forget_dismissal()
+        now = time_ms // 1_000
+        for commitment, time in self.list_uploads().items():
+            if time > now:
+                os.utime(self._uploads.locate(commitment), (now, now))
+        write_whole(path, b"\n".join(sorted(known | new)))
 
     def note_dismissal(self, time_ms: int) -> int:
         """Record the time of a block after the role has ended, unless one is recorded; returns the first."""

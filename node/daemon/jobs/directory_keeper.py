@@ -59,6 +59,7 @@ class DirectoryKeeper:
         version_of: the newest version of the messages that a peer speaks.
         is_caught_up: whether the node knows that it has the newest block.
         now: the time on the chain.
+        list_restarts: the hashes of the restarts that the store has crossed.
     """
 
     def __init__(
@@ -71,9 +72,10 @@ class DirectoryKeeper:
         version_of: Callable[[PeerId], int],
         is_caught_up: Callable[[], bool],
         now: Callable[[], int],
+        list_restarts: Callable[[], Sequence[Hash32]],
     ) -> None:
         self._store, self._network, self._version_of = store, network, version_of
-        self._is_caught_up, self._now = is_caught_up, now
+        self._is_caught_up, self._now, self._list_restarts = is_caught_up, now, list_restarts
         self._account, self._key = address_of_key(node_key.public_key), derive_vault_key(node_key)
         self._vault = DirectoryVault(home, self._key)
         self._replica = Replica(self._vault)
@@ -83,7 +85,7 @@ class DirectoryKeeper:
         self._asked: dict[PeerId, set[tuple[Address, Hash32]]] = {}
         """What each node that hands over has been asked for."""
         self._ignored_until: dict[PeerId, float] = {}
-        self._height = -1
+        self._height = self._epoch = -1
         self._suspects: set[Address] = set()
         self._round: list[tuple[Address, Hash32]] = []
         self._missing = self._unfetched = self._tidy_at = 0
@@ -180,6 +182,11 @@ class DirectoryKeeper:
     async def _step(self) -> bool:
         """Do the next piece of work; returns whether more is waiting."""
         head = self._store.head()
+        if not self._vault.folder.exists():
+            self._epoch = -1
+        elif head.epoch != self._epoch:
+            await trio.to_thread.run_sync(self._follow_restarts)
+            self._epoch = head.epoch
         if not self._has_caught_up:
             if not self._is_caught_up() or head.time_ms < self._vault.load_time_ms():
                 return False
@@ -208,6 +215,9 @@ class DirectoryKeeper:
             return await self._fetch() or await self._take_over()
         await self._hand_over(head.time_ms)
         return False
+
+    def _follow_restarts(self) -> None:
+        self._vault.follow_restarts(self._list_restarts(), self._store.head().time_ms)
 
     def _tidy(self, now: int) -> None:
         with self._store.view() as state:

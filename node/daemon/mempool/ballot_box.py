@@ -28,7 +28,7 @@ from protocol.contracts import auth
 from protocol.contracts.policies import address_of_key
 from protocol.contracts.voting import secret_records as s
 from protocol.contracts.voting.records import get_proposal
-from protocol.contracts.voting.secret_ballots import SIGNATURE_GAS, SIGNATURES_MAX, cast_secret
+from protocol.contracts.voting.secret_ballots import SIGNATURE_GAS, SIGNATURES_MAX, cast_secret, check_ballot
 from protocol.crypto import SecretKey
 from protocol.errors import CallFailed, Code, Rejected
 from protocol.vm.faults import Fault, Faulted, is_fault
@@ -57,6 +57,8 @@ class BallotBox:
         self._hour: int | None = None
         self._sent: dict[int, tuple[bytes, int]] = {}
         """Of each vote, the first token of the transaction that is under way, and when to send it again."""
+        self._checked: set[tuple[int, bytes]] = set()
+        """By vote and token, the ballots that this process has found valid."""
         for file in folder.glob("[0-9]*"):
             try:
                 self._hold(decode_ballot(file.read_bytes()))
@@ -109,6 +111,7 @@ class BallotBox:
         if not self._held:  # An empty box has slept through the hours; this one is no new hour.
             self._hour = now // HOUR_SECONDS
         self._hold(handed)
+        self._checked.add((handed.proposal, token))
         self._news.wake()
         return handed
 
@@ -174,14 +177,27 @@ class BallotBox:
         elif is_new_hour or (now >= ends - LAST_CALL_SECONDS and not self._released.get(number)):
             for token in [token for token in held if _is_counted(view, number, token)]:
                 self._forget(number, token)
-            goes = len(held) >= CROWD or block_time >= ends - s.TOKENS_END_SECONDS
-            self._released[number] = sorted(held, reverse=True) if goes else []
+            valid = [token for token in held if self._is_valid(view, number, token)]
+            goes = len(valid) >= CROWD or block_time >= ends - s.TOKENS_END_SECONDS
+            self._released[number] = sorted(valid, reverse=True) if goes else []
+
+    def _is_valid(self, view: View, number: int, token: bytes) -> bool:
+        """Check a ballot from the disk, whose vote a restart may have given up. It would fail its batch."""
+        if (number, token) not in self._checked:
+            genesis_hash, ballot = self._executor.rules.genesis_hash, self._held[number][token]
+            try:
+                check_ballot(view, genesis_hash, number, s.get_poll(view, number), ballot)
+            except CallFailed:
+                return False
+            self._checked.add((number, token))
+        return True
 
     def _hold(self, handed: HandedBallot) -> None:
         self._held.setdefault(handed.proposal, {})[handed.ballot.token] = handed.ballot
 
     def _forget(self, number: int, token: bytes) -> None:
         del self._held[number][token]
+        self._checked.discard((number, token))
         with suppress(OSError):  # What stays is found at the next start, and dropped then.
             self._file_of(number, token).unlink()
 

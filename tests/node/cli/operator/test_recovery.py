@@ -6,9 +6,12 @@ import shutil
 from contextlib import closing, contextmanager
 from dataclasses import replace
 from pathlib import Path
+from types import SimpleNamespace
 
+import msgspec
 import pytest
 
+from node.backoffice.relay import Side
 from node.client.restart_file import read_restart, sign_restart
 from node.client.verify.epochs import EpochChain
 from node.common.config import CONSENSUS_KEY, NODE_KEY, load
@@ -21,6 +24,7 @@ from node.devtools.localnet.demo_genesis import BOARD, demo_key
 from node.store.backup.folder import BackupFolder
 from node.store.executor import Executor
 from node.store.integrity import check_store
+from node.store.restart import list_restarts
 from node.store.snapshot_files import SnapshotFolder
 from node.store.snapshots import create_snapshot
 from node.store.store import Store
@@ -133,6 +137,20 @@ def test_a_ledger_that_stopped_at_a_seal_is_restarted_and_everybody_follows(nort
     for folder in ("backup", "from-seal"):
         north.ok(f"backup run {folder}")
         assert f"to {seal + 1} of" in north.ok(f"backup verify --books {folder}")
+
+
+def test_a_running_relay_forgets_an_epoch_that_a_restart_has_replaced(north):
+    def get_epochs(method, first, limit=30):
+        return {"seals": msgspec.to_builtins(seals(north.chain)[first - 1 :][:limit]), "next": None}
+
+    side = Side(SimpleNamespace(call=get_epochs), north.chain.genesis, demo_key("relay"))
+    with north.running() as chain:
+        chain.cross(EngineKind.RAFT, 0, 1)
+        side.read_epochs()
+    record_hash = north.restart()
+    with north.running():
+        side.read_epochs()
+    assert [one.compute_hash().hex() for one in side.records[1:]] == [record_hash[2:]]
 
 
 def follow_as_a_node(chain, seal, path):
@@ -259,5 +277,6 @@ def test_a_ledger_whose_date_went_wrong_is_restored_up_to_the_block_before(north
     north.restart()
     with north.running() as chain:
         assert chain.commit().header.time_ms == good.header.time_ms + 1_000
+        assert list_restarts(chain.store) == [chain.executor.record.compute_hash()]
     assert "backup.other" in north.run("backup run backup").text, "it holds the blocks that were given up"
     north.ok("backup run another")

@@ -53,7 +53,7 @@ class Node:
         self.state, self.height, self.time_ms = MemoryState(), 0, NOW * 1_000
         self.is_caught_up, self.sent, self.version = True, [], OURS.newest
         self.vault = DirectoryVault(home, derive_vault_key(key))
-        self.key, self.other, self.streamed = key, None, 0
+        self.key, self.other, self.streamed, self.restarts = key, None, 0, []
         network = SimpleNamespace(
             me=key.public_key,
             peers=lambda: tuple(one.public_key for one in (ME, FELLOW, OTHER) if one is not key),
@@ -68,6 +68,7 @@ class Node:
             version_of=lambda _: self.version,
             is_caught_up=lambda: self.is_caught_up,
             now=lambda: NOW,
+            list_restarts=lambda: self.restarts,
         )
 
     def send(self, peer, _, data):
@@ -77,7 +78,7 @@ class Node:
         return True
 
     def head(self):
-        return SimpleNamespace(height=self.height, time_ms=self.time_ms)
+        return SimpleNamespace(height=self.height, time_ms=self.time_ms, epoch=len(self.restarts))
 
     @contextmanager
     def view(self):
@@ -142,6 +143,30 @@ def test_an_unchanged_count_is_announced_often_only_until_the_fellow_has_spoken(
         assert len(node.list_sent(Kind.MISSING)) == 12
 
     run(tmp_path, story)
+
+
+def test_a_restart_gives_up_the_wrong_dates_of_a_vault_once(tmp_path):
+    async def is_served(node):
+        await trio.sleep(5)
+        return bool((await node.keeper.answer(AskDirectory(), {})).key)
+
+    async def go_back(node):
+        future, upload = NOW + 365 * 86_400, make_item(ADA, EntryKind.NOTE, {})
+        node.vault.save_time_ms(future * 1_000)
+        node.vault.add_uploads([upload], future)
+        node.commit([ME])
+        assert not await is_served(node), "the later blocks may still come from another node"
+        node.restarts.append(bytes(32))
+        assert await is_served(node) and len(node.vault.list_filed(ADA)) == 2
+        assert list(node.vault.list_uploads().values()) == [NOW]
+
+    async def replay(node):
+        node.restarts, node.time_ms = [bytes(32)], node.time_ms - 1
+        await trio.sleep(5)
+        assert len(node.vault.list_filed(ADA)) == 2, "a restart that the vault has followed changes nothing"
+
+    run(tmp_path, go_back)
+    run(tmp_path, replay)
 
 
 def test_only_a_holder_of_the_office_is_answered_and_only_until_it_ends(tmp_path):

@@ -178,6 +178,21 @@ def test_shares_are_limited_checked_and_deleted_after_the_vote(nodes, monkeypatc
     assert nodes.play(story) == 0
 
 
+def test_a_ballot_of_a_vote_that_a_restart_gave_up_holds_up_no_other(nodes):
+    """The new vote has the number of the lost one, but its clerks have not signed the old ballot."""
+    old_token = bytes(len(nodes.token))
+    Path("n0").mkdir()
+    Path(f"n0/1-{old_token.hex()}").write_bytes(nodes.raw.replace(nodes.token, old_token))
+
+    async def story():
+        nodes.boxes[ORIGIN].add(nodes.raw, nodes.now())
+        nodes.stop(ORIGIN), nodes.start(ORIGIN)
+        assert nodes.boxes[ORIGIN].make_transaction(nodes.now()) is None
+        await nodes.go_to(DAY // 2)
+
+    assert nodes.play(story) == 1
+
+
 def test_a_giver_asks_the_origin_before_it_gives_up_a_share(nodes):
     async def story():
         assert await nodes.hand_in()

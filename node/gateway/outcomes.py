@@ -73,8 +73,11 @@ def refuse_bytes(rejected: Rejected) -> RpcFailure:
 
 def has_expired_unexecuted(call: Call, signed: SignedTransaction) -> bool:
     """Return whether the blocks show that a transaction has expired without being executed."""
-    is_late = call.store.head().time_ms // 1_000 > signed.tx.valid_until
-    return is_late and call.store.place_of(signed.id) is None and _has_its_blocks(call, signed)
+    end = _find_end(call, signed)
+    if end is None or end.code != Code.EXPIRED:
+        return False
+    with call.sound() as chain:
+        return chain.find(signed.id) is None and _has_its_blocks(call, signed)
 
 
 def _find_end(call: Call, signed: SignedTransaction) -> Rejected | None:

@@ -10,6 +10,7 @@ import mmap
 import os
 import signal
 import struct
+import sys
 import time
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
@@ -28,6 +29,15 @@ _CONTEXT.set_forkserver_preload(["node.daemon.app", "node.gateway.app", "tests.n
 _CLOCK: Final = struct.Struct("qqq")
 _CLONE_NEWNET: Final = 0x40000000
 _PR_SET_PDEATHSIG: Final = 1
+_RUN_OTHER_SOURCE: Final = """
+import sys
+from pathlib import Path
+from node.common import config
+from tests.nemesis import child
+assert all(Path(one.__file__).is_relative_to(Path.cwd()) for one in (config, child))
+home, log, *arguments = map(Path, sys.argv[2:])
+getattr(child, sys.argv[1])(child.Seat(home, log), *arguments)
+"""
 
 
 @dataclass(frozen=True, slots=True)
@@ -37,11 +47,13 @@ class Seat:
     Args:
         namespace: of the network; None is that of this machine.
         log: file for what it prints.
+        source: a copy of another commit, whose code runs in place of this one's.
     """
 
     home: Path
     log: Path
     namespace: Path | None = None
+    source: Path | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -152,6 +164,10 @@ def _enter(run: Callable[..., None], seat: Seat, *arguments: Path) -> None:
         with open(seat.namespace) as there:
             if libc.setns(there.fileno(), _CLONE_NEWNET) != 0:
                 raise OSError(ctypes.get_errno(), "setns")
+    if seat.source is not None:
+        os.chdir(seat.source)
+        paths = map(str, (seat.home, seat.log, *arguments))
+        os.execv(sys.executable, [sys.executable, "-c", _RUN_OTHER_SOURCE, run.__name__, *paths])
     run(seat, *arguments)
 
 

@@ -9,6 +9,7 @@ that fills or loses its power (`disks.py`), and its clock can be wrong (`child.p
 import os
 import signal
 import subprocess
+import sys
 import threading
 import time
 from collections.abc import Callable, Mapping, Sequence
@@ -32,6 +33,14 @@ BASE_PORT: Final = 28_000 + os.getpid() % 40 * 100
 LOAD_MEMBERS: Final = 200
 START_SECONDS: Final = 60.0
 STOP_SECONDS: Final = 10.0
+_CREATE: Final = """
+import sys
+from pathlib import Path
+from node.devtools.localnet.cluster import LocalNet
+from protocol.chain.validators import EngineKind
+*numbers, spare, engine = map(int, sys.argv[2:])
+LocalNet.create(Path(sys.argv[1]), *numbers, spare=spare, engine=EngineKind(engine))
+"""
 
 
 class Cluster:
@@ -42,6 +51,7 @@ class Cluster:
         spare: nodes more that only follow at first.
         disks: nodes that have their folder on a file system of its own, by number.
         timers: the setting of that name.
+        release: a commit of this repository that founds the chain, and that each node runs until `upgrade`.
     """
 
     def __init__(
@@ -54,13 +64,15 @@ class Cluster:
         engine: EngineKind = EngineKind.RAFT,
         disks: Mapping[int, Disk] | None = None,
         timers: str = "local",
+        release: str = "",
     ) -> None:
         self._timers = timers
         self.home = home
         self.count = nodes + spare
         self.net = Namespaces(self.count, seed)
         self._validators = nodes
-        self._engine = engine
+        self._engine, self._release = engine, release
+        self._sources = [home.with_name(f"{home.name}-source") if release else None] * self.count
         self._disks = dict(disks or {})
         self._daemons: list[BaseProcess | None] = [None] * self.count
         self._gateways: list[BaseProcess | None] = [None] * self.count
@@ -77,14 +89,7 @@ class Cluster:
             for at, disk in self._disks.items():
                 disk.mount(self.home / f"n{at + 1}")
                 stack.callback(disk.unmount)
-            self.local = LocalNet.create(
-                self.home,
-                self._validators,
-                BASE_PORT,
-                LOAD_MEMBERS,
-                spare=self.count - self._validators,
-                engine=self._engine,
-            )
+            self.local = self._create()
             self._move_into_namespaces()
             for at in self._disks:  # what an operator set up long ago is on disk
                 subprocess.run(["sync", "-f", self.nodes[at].home], check=True)
@@ -115,12 +120,25 @@ class Cluster:
 
     def start(self, at: int) -> None:
         """Start a daemon in its namespace."""
-        seat = Seat(Path(self.nodes[at].home), self._beside(at, "node.log"), self.net.path(at))
+        home, log = Path(self.nodes[at].home), self._beside(at, "node.log")
+        seat = Seat(home, log, self.net.path(at), self._sources[at])
         self._daemons[at] = start_daemon(seat, self._beside(at, "clock"), self._beside(at, "signed"))
 
     def start_gateway(self, at: int) -> None:
         """Start the gateway of a node, outside of its namespace."""
-        self._gateways[at] = start_gateway(Seat(Path(self.nodes[at].home), self._beside(at, "gateway.log")))
+        home, log = Path(self.nodes[at].home), self._beside(at, "gateway.log")
+        self._gateways[at] = start_gateway(Seat(home, log, source=self._sources[at]))
+
+    def upgrade(self, at: int) -> None:
+        """Stop the gateway and the daemon of a node in order, and start those of this checkout."""
+        gateway, self._gateways[at] = self._gateways[at], None
+        assert gateway is not None
+        gateway.terminate()
+        gateway.join()
+        self.stop(at)
+        self._sources[at] = None
+        self.start(at)
+        self.start_gateway(at)
 
     def kill(self, at: int) -> None:
         """End a daemon at once (kill -9)."""
@@ -328,6 +346,19 @@ class Cluster:
         return self._clocks[at]
 
     # --- making and ending
+
+    def _create(self) -> LocalNet:
+        source, spare = self._sources[0], self.count - self._validators
+        sizes = self._validators, BASE_PORT, LOAD_MEMBERS
+        if source is None:
+            return LocalNet.create(self.home, *sizes, spare=spare, engine=self._engine)
+        source.mkdir(parents=True)
+        export = ["git", "archive", self._release, "node", "protocol", "tests/nemesis"]
+        archive = subprocess.check_output(export, cwd=Path(__file__).parents[2])
+        subprocess.run(["tar", "x"], input=archive, cwd=source, check=True)
+        arguments = map(str, (self.home, *sizes, spare, int(self._engine)))
+        subprocess.run([sys.executable, "-c", _CREATE, *arguments], cwd=source, check=True)
+        return LocalNet.open(self.home)
 
     def _move_into_namespaces(self) -> None:
         hosts = {node.name: self.net.host(at) for at, node in enumerate(self.nodes)}

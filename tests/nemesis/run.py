@@ -2,7 +2,8 @@
 
 After the last fault everything is healed and started. Then every gateway must acknowledge payments again, all
 nodes must stand at one height within a bound, and the judge (`history.py`) must find nothing. With
-`--migrate` the chain moves between Raft and BFT all the while.
+`--migrate` the chain moves between Raft and BFT all the while. With `--upgrade-from`, a rolling upgrade takes
+the place of the faults.
 """
 
 import argparse
@@ -23,7 +24,18 @@ from protocol.params import BFT_VALIDATORS_MIN
 from tests.nemesis.bank import Bank
 from tests.nemesis.cluster import Cluster
 from tests.nemesis.disks import SmallDisk
-from tests.nemesis.faults import KILL_LOOP, KILLS, ON_SMALL_DISK, Kind, Nemesis, Pace, Step, Undo, plan
+from tests.nemesis.faults import (
+    CLOCKS,
+    KILL_LOOP,
+    KILLS,
+    ON_SMALL_DISK,
+    Kind,
+    Nemesis,
+    Pace,
+    Step,
+    Undo,
+    plan,
+)
 from tests.nemesis.history import judge
 from tests.nemesis.mover import Mover
 from tests.nemesis.witness import HeightWatch, gather
@@ -55,6 +67,8 @@ class Course:
         seconds: how long faults go on.
         nodes: validators of the first epoch.
         is_moving: whether the chain moves between the engines all the while.
+        clock_error_ms: by how much the first leader's clock is wrong until the end. No other clock is.
+        release: the commit from which the nodes are upgraded one by one, in place of any fault.
     """
 
     seed: int
@@ -64,6 +78,8 @@ class Course:
     kinds: tuple[Kind, ...] = tuple(Kind)
     pace: Pace = Pace()
     is_moving: bool = False
+    clock_error_ms: int = 0
+    release: str = ""
 
     @property
     def spare(self) -> int:
@@ -105,7 +121,13 @@ class Run:
         nodes = course.nodes + course.spare
         disks = {nodes - 1: SmallDisk()} if set(ON_SMALL_DISK) & set(course.kinds) else {}
         self._cluster = Cluster(
-            home, course.nodes, course.seed, spare=course.spare, engine=course.engine, disks=disks
+            home,
+            course.nodes,
+            course.seed,
+            spare=course.spare,
+            engine=course.engine,
+            disks=disks,
+            release=course.release,
         )
         self._course = course
         self._tell = tell
@@ -122,13 +144,15 @@ class Run:
         with self._cluster as cluster:
             genesis, urls = cluster.local.genesis, [node.url for node in cluster.nodes]
             began = time.monotonic()
+            if course.clock_error_ms:
+                cluster.clock(cluster.wait_leader()).set(course.clock_error_ms)
             with HeightWatch(cluster) as watch:
                 with ExitStack() as stack:
                     bank = stack.enter_context(
                         Bank(genesis, urls, cluster.local.state.load_members, course.seed)
                     )
                     mover = stack.enter_context(self._mover()) if course.is_moving else None
-                    faults = self._disturb(Nemesis(cluster), began)
+                    faults = self._upgrade(bank) if course.release else self._disturb(Nemesis(cluster), began)
                     calm = self._demand_calm(bank)
                     if mover is not None:
                         mover.wait_for(max(MOVES_MIN, len(mover.moves) + 1), MOVE_SECONDS_MAX)
@@ -155,12 +179,23 @@ class Run:
     def _mover(self) -> Mover:
         return Mover(self._cluster, tuple(node.name for node in self._cluster.nodes[self._course.nodes :]))
 
+    def _upgrade(self, bank: Bank) -> tuple[str, ...]:
+        """Upgrade one node after the other. Each mixture of releases must take payments at every gateway."""
+        done = []
+        for at, node in enumerate(self._cluster.nodes):
+            self._demand_calm(bank)
+            self._cluster.upgrade(at)
+            done.append(f"upgrade ({node.name})")
+            self._tell(f"{done[-1]} at height {self._cluster.height(at)}")
+        return tuple(done)
+
     def _disturb(self, nemesis: Nemesis, began: float) -> tuple[str, ...]:
         """Begin and end every fault at its time; what the faults have stopped is running afterwards."""
         done: list[str] = []
         open_: list[tuple[float, Step, Undo]] = []
         course = self._course
-        waiting = list(plan(course.seed, course.seconds, course.kinds, course.pace))
+        kinds = tuple(kind for kind in course.kinds if not (course.clock_error_ms and kind in CLOCKS))
+        waiting = list(plan(course.seed, course.seconds, kinds, course.pace))
         while waiting or open_:
             now = time.monotonic() - began
             for entry in [entry for entry in open_ if entry[0] <= now]:
@@ -263,6 +298,12 @@ def main() -> int:
     parser.add_argument("--migrate", action="store_true", help="move between the engines all the while")
     parser.add_argument("--kill-loop", action="store_true", help="kill -9 one, or all, again and again")
     parser.add_argument("--only", default="", help="kinds of faults, by name, separated by commas")
+    parser.add_argument(
+        "--wrong-clock", type=int, default=0, metavar="SECONDS", help="lasting; may be negative"
+    )
+    parser.add_argument(
+        "--upgrade-from", default="", metavar="COMMIT", help="upgrade node by node, without faults"
+    )
     options = parser.parse_args()
     reason = missing()
     if reason is not None:
@@ -277,6 +318,8 @@ def main() -> int:
         tuple(Kind[name] for name in names) or (KILLS if options.kill_loop else tuple(Kind)),
         KILL_LOOP if options.kill_loop else Pace(),
         options.migrate,
+        options.wrong_clock * 1_000,
+        options.upgrade_from,
     )
     home = Path(tempfile.mkdtemp(prefix="coopd-nemesis-"))
     try:

@@ -77,14 +77,15 @@ class HeightWatch:
 def gather(cluster: Cluster, bank: Bank, payments: Sequence[Payment], seed: int) -> list[NodeSeen]:
     """Ask every node for everything."""
     chance = random.Random(f"receipts {seed}")
+    known = {payment.id for payment in payments}
     told = [payment for payment in payments if payment.outcome is Outcome.COMMITTED]
     return [
-        _see(cluster, at, bank, chance.sample(told, min(RECEIPTS_PROVED, len(told))))
+        _see(cluster, at, bank, known, chance.sample(told, min(RECEIPTS_PROVED, len(told))))
         for at in range(cluster.count)
     ]
 
 
-def _see(cluster: Cluster, at: int, bank: Bank, to_prove: Sequence[Payment]) -> NodeSeen:
+def _see(cluster: Cluster, at: int, bank: Bank, known: set[str], to_prove: Sequence[Payment]) -> NodeSeen:
     node = cluster.nodes[at]
     height = cluster.height(at)
     blocks = [
@@ -103,7 +104,6 @@ def _see(cluster: Cluster, at: int, bank: Bank, to_prove: Sequence[Payment]) -> 
     asked = [("assets_balances", {"address": format_address(a, HRP_TEST)}) for a in bank.addresses]
     balances = {member: _posted(form) for member, form in enumerate(_ask(node.url, asked))}
     damage = (*_check_store(cluster, at), *_prove(cluster, node.url, to_prove), *_check_word(cluster, at))
-    known = {payment.id for payment in bank.payments}
     acts = frozenset(tx_id for tx_id in ids if tx_id not in known and _is_act(cluster, at, tx_id))
     return NodeSeen(node.name, tuple(blocks), results, balances, damage, acts)
 

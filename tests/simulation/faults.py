@@ -134,7 +134,7 @@ def _with_idleness(random: Random, faults: Faults) -> Faults:
 
 
 def _with_clocks(random: Random, faults: Faults) -> Faults:
-    """Put a minority of the clocks wrong. Where a validator lies, it lies about its clock instead."""
+    """Put a minority of the clocks wrong, also with a validator off. A liar lies about its clock instead."""
     if faults.twins or faults.bad_builders:
         return faults
     errors_ms = [0] * faults.nodes
@@ -142,9 +142,14 @@ def _with_clocks(random: Random, faults: Faults) -> Faults:
     tolerated = (faults.nodes - 1) // (2 if is_raft else 3)
     # A later epoch of Raft may have one validator less.
     wrong = 0 if faults.liars else min(tolerated, 1) if faults.seals else tolerated
-    for index in random.sample(range(faults.nodes), wrong):
+    if is_raft and wrong and random.random() < 0.4:
+        off = frozenset({random.randrange(faults.nodes)})
+        faults = replace(faults, silent=off, seals=0, rotten=frozenset())
+    spare = max(0, (wrong if faults.seals else tolerated) - len(faults.silent | faults.rotten))
+    running = [index for index in range(faults.nodes) if index not in faults.silent]
+    for index in random.sample(running, min(wrong, max(spare, 1))):
         # A slow clock of a bare quorum may hold up every block but its own, so it is not drawn there.
-        sign = 1 if faults.silent or faults.rotten else random.choice((1, -1))
+        sign = random.choice((1, -1)) if spare else 1
         errors_ms[index] = sign * random.choice((4_000, 3 * 3_600_000, 365 * 86_400_000))
     return replace(faults, clock_errors_ms=tuple(errors_ms))
 

@@ -87,6 +87,17 @@ def test_wrong_clocks_are_suspected_and_date_no_block() -> None:
         assert sum(bool(world.counts[kind]) for world in worlds) >= 5
 
 
+def test_clocks_are_drawn_fast_and_slow_on_both_engines_with_and_without_a_validator_off() -> None:
+    drawn = [draw_faults(seed, Random(seed), plan=Plan.CLOCKS) for seed in range(2_000)]
+    cases = {
+        (faults.engines, bool(faults.silent), error_ms > 0)
+        for faults in drawn
+        for error_ms in faults.clock_errors_ms
+        if error_ms and len(faults.engines) == 1
+    }
+    assert len(cases) == 2 * 2 * 2
+
+
 def test_a_doubled_validator_and_a_liar_are_convicted() -> None:
     convicted = doubled = 0
     for seed in range(60):

@@ -27,6 +27,7 @@ pytestmark = [pytest.mark.cluster, pytest.mark.nightly]
 NODES = ["north", "south"]
 ACCOUNT = '[[accounts]]\nname = "main"\nnumbers = ["DE02000000000000001000"]\nstart_day = "2026-12-15"\n'
 IBANS = {"ada": "DE12000000000000001014", "bo": "DE89370400440532013000"}
+NAMES = ("Ada Wanjiru", "Bo Kimani", "Cy Odhiambo")
 NIA, ADAS_PAYOUT = format_reference("M", 7), format_reference("P", 1)
 
 
@@ -35,7 +36,7 @@ class Drill(People):
 
     def __init__(self, stage, browser):
         super().__init__(stage)
-        self.browser, self.laptops = browser, {}
+        self.browser, self.laptops, self.accounts = browser, {}, {}
         self.statement = "Date,Description,Amount,Balance\n"
         self.page = f"http://localhost:{get_ports('north')[1]}/staff"
 
@@ -55,7 +56,10 @@ class Drill(People):
 
     def enrol(self, name):
         line = f"coop --yes teller enrol '{name}' '{name}.html' --id-document '{name}'"
-        return int(find(r"^Member (\d+), account", self.type("salma", line)))
+        shown = self.type("salma", line)
+        (self.stage.get_home("salma") / f"{name}.html").unlink()
+        self.accounts[name] = find(r"^Member \d+, account (\w+)", shown)
+        return int(find(r"^Member (\d+), account", shown))
 
     def pay_out(self, who):
         """Send 400.00 to a member's bank; returns the reference of that pay-out."""
@@ -79,7 +83,7 @@ def prepare_the_coop(drill):
     (stage.get_home("wema") / "account.toml").write_text(ACCOUNT)
     drill.decide("wema", "coop --yes approvals request --file account.toml", "omari")
     drill.import_statement(f"2026-12-16,{format_reference('M', 1)},1500.00,1500.00")
-    for number, name in enumerate(("Ada Wanjiru", "Bo Kimani", "Cy Odhiambo"), 1):
+    for number, name in enumerate(NAMES, 1):
         drill.type("salma", f"coop --yes directory edit {number} --name '{name}'")
     for who, iban in IBANS.items():
         drill.type(who, f"coop --yes bank destination add {iban} --name {who}")
@@ -172,7 +176,8 @@ def check_the_books(drill):
     assert "gave up the blocks of these receipts" in drill.type("ada", accept)
     for who in ("bo", "salma", "achieng", "kamau"):
         drill.type(who, accept)
-    assert "Cy Odhiambo" in drill.type("salma", "coop directory search odhiambo")
+    for name in NAMES:
+        assert name in drill.type("salma", f"coop directory search {name.split()[1]}")
 
     lost = drill.import_statement(
         f"2026-12-21,{ADAS_PAYOUT},-400.00,1100.00", f"2027-01-05,{NIA},700.00,1800.00"
@@ -191,6 +196,26 @@ def check_the_books(drill):
     assert (drill.read_balance("ada"), drill.read_balance("bo")) == ("19,000.00", "17,100.00")
 
 
+def catch_up(drill):
+    """Nia is enrolled again and gets her 1,000.00, and Ada is debited for the 400.00 that she received."""
+    nia = drill.enrol("Nia Otieno")
+    waiting = drill.type("achieng", "coop bank open")
+    assert "perhaps" not in waiting, "a lost number is no mistyped one"
+    not_uploaded = drill.pay_out("ada")
+    for amount, target in (("400.00", not_uploaded), ("700.00", f"M{nia}"), ("300.00", f"M{nia}")):
+        item = find(rf"^ *(\d+) .* -?{amount}", waiting)
+        filed = drill.type("achieng", f"coop --yes bank assign {item} {target}")
+        drill.type("kamau", f"coop --yes approvals approve {find(r'Request ([0-9]+) is pending', filed)}")
+    assert "No item is open." in drill.type("achieng", "coop bank open")
+    assert (drill.read_balance("ada"), drill.read_balance("bo")) == ("18,600.00", "17,100.00")
+    posted = {
+        name: drill.stage.ask("north", "assets_balances", address=account)["value"]
+        for name, account in drill.accounts.items()
+    }
+    totals = {name: sum(int(row["posted"]) for row in rows) for name, rows in posted.items()}
+    assert totals == {"Nia Otieno": 1_000_00, "Zuri Oduvari": 0}
+
+
 def test_the_coop_runs_again_after_all_disks_are_lost(tmp_path):
     with open_stage() as stage, closing(Chromium(tmp_path)) as browser:
         drill = Drill(stage, browser)
@@ -198,3 +223,4 @@ def test_the_coop_runs_again_after_all_disks_are_lost(tmp_path):
         back_up_and_go_on(drill)
         follow_the_manual(drill)
         check_the_books(drill)
+        catch_up(drill)

@@ -98,7 +98,8 @@ class Plan(StrEnum):
 def draw_faults(seed: int, random: Random, nodes: int | None = None, plan: Plan = Plan.ALL) -> Faults:
     """Draw the world of a seed; the worlds of Raft do not depend on the others."""
     has_clocks = plan is Plan.CLOCKS or (plan is Plan.ALL and Random(f"time of {seed}").random() < 0.2)
-    is_idle = plan is Plan.IDLE or (plan is Plan.ALL and Random(f"rest of {seed}").random() < 0.25)
+    may_idle = plan in (Plan.ALL, Plan.CLOCKS)
+    is_idle = plan is Plan.IDLE or (may_idle and Random(f"rest of {seed}").random() < 0.25)
     if plan in (Plan.ALL, Plan.CLOCKS, Plan.IDLE):
         plan = Random(f"plan of {seed}").choice((Plan.RAFT, Plan.BFT, Plan.MIGRATE))
     match plan:

@@ -165,4 +165,4 @@ def _repay_guarantors(ctx: Context, number: int, at_most: int, day: int) -> int:
 def _sum_called_since(view: View, number: int, day: int) -> int:
     """Return what guarantors have paid on a loan from a day on."""
     payments = walk_posted_since(view, number, get_state(view, number).events, day)
-    return sum([entry.amount for _, entry, source in payments if source == Source.GUARANTORS])
+    return sum([entry.amount for _, entry, payment in payments if payment.source == Source.GUARANTORS])

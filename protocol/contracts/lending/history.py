@@ -25,6 +25,7 @@ from protocol.contracts.lending.payments import (
     Payment,
     Source,
     count_due_soon,
+    count_left,
     get_payment,
     locate,
     note_clearing,
@@ -91,7 +92,8 @@ def pay_as_of(
     else:
         revision = Revision(ctx, history, start, position)
         EVENTS.put(view, EVENTS.key(loan, event), Entry(EntryKind.PAID, day, amount, owner))
-        PAYMENTS.put(view, PAYMENTS.key(loan, event), payment)
+        left = count_left(view, history.loan.member, book.product.asset, amount)
+        PAYMENTS.put(view, PAYMENTS.key(loan, event), replace(payment, left=left))
         put_excess(view, book.product, loan, event, Excess.WAITS)
         note_clearing(ctx, loan, book, event, amount, owner, source)
         book = revision.post(amount)

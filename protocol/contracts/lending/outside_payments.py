@@ -254,7 +254,8 @@ def follow_money(ctx: Context, account: Address, asset: int, amount: int, since:
     if member is None or row is None or row.is_frozen:
         return
     begun = view.gas_used
-    for paid in attempt(ctx, partial(_list_paid_since, view, member, asset, since)) or ():
+    payments = attempt(ctx, partial(_list_paid_since, view, member, asset, since)) or []
+    for paid in _put_funded_first(payments, amount):
         rest = amount - count_collectable(view, account, asset)
         if view.gas_used - begun > FOLLOW_GAS:
             loan = loans.get_loan(view, paid.loan)
@@ -278,6 +279,21 @@ class _Paid(NamedTuple):
     creditor: int
     event: int
     amount: int
+    left: int
+
+
+def _put_funded_first(payments: list[_Paid], credit: int) -> list[_Paid]:
+    """Order payments for undoing: the parts that the account could not have paid without a credit go first.
+
+    Undoing others in their place would let later money count from the day of the credit.
+    """
+    funded, others = [], []
+    for paid in sorted(payments):
+        part = max(min(paid.amount, credit - paid.left), 0)
+        credit -= part
+        funded.append(paid._replace(amount=part))
+        others.append(paid._replace(amount=paid.amount - part))
+    return [one for one in (*reversed(funded), *reversed(others)) if one.amount]
 
 
 def _count_prior_debts(ctx: Context, member: int, asset: int, paid: _Paid) -> int:
@@ -297,7 +313,7 @@ def _count_prior_debts(ctx: Context, member: int, asset: int, paid: _Paid) -> in
 
 
 def _list_paid_since(view: View, member: int, asset: int, since: CreditDays) -> list[_Paid]:
-    """List what a member has paid for their own loans since a credit, the newest first."""
+    """List what a member has paid for their own loans since a credit."""
     found, payers = [], (get_member(view, member).account, loans.ADDRESS_OF)
     numbers = [number for _, number in loans.LOANS.scan_index(view, loans.BY_MEMBER, member)]
     # A loan that closed long ago is listed only as a debt while its guarantors are repaid in parts.
@@ -309,11 +325,12 @@ def _list_paid_since(view: View, member: int, asset: int, since: CreditDays) -> 
         for key, own in OWN_RECOVERIES.scan(view, number, start=OWN_RECOVERIES.key(number, since.value_day)):
             _, day, creditor = OWN_RECOVERIES.parts(key)
             if own.posted >= since.posted:
-                found.append(_Paid(day, number, creditor, 0, own.amount))
-        for event, entry, source in walk_posted_since(view, number, stored.state.events, since.posted):
-            if source in _FROM_CURRENT_ACCOUNT and entry.payer in payers and entry.day >= since.value_day:
-                found.append(_Paid(entry.day, number, THE_COOP, event, entry.amount))
-    return sorted(found, reverse=True)
+                found.append(_Paid(day, number, creditor, 0, own.amount, own.left))
+        for event, entry, payment in walk_posted_since(view, number, stored.state.events, since.posted):
+            is_own = payment.source in _FROM_CURRENT_ACCOUNT and entry.payer in payers
+            if is_own and entry.day >= since.value_day:
+                found.append(_Paid(entry.day, number, THE_COOP, event, entry.amount, payment.left))
+    return found
 
 
 # --- before version 4

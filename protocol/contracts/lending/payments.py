@@ -6,7 +6,7 @@
 from collections.abc import Iterator
 from typing import Annotated, Final
 
-from protocol.contracts.ledger.accounts import Side, account_key
+from protocol.contracts.ledger.accounts import ACCOUNT, Side, account_key
 from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.lending import checkpoints, clearing
 from protocol.contracts.lending.book import Book
@@ -55,6 +55,7 @@ class Payment(Record):
     interest: Annotated[Amount, "including that of the instalments for which it waits"] = 0
     penalty: Amount = 0
     savings: Annotated[Parts, "the borrower's accounts from which it was taken"] = ()
+    left: Annotated[Amount, "in the borrower's current account afterwards"] = 0
 
 
 PAYMENTS: Final = Table(ID, 80, "payment", (uint_key("loan", 32), uint_key("event", 32)), Payment)
@@ -65,6 +66,13 @@ def get_payment(view: View, number: int, event: int) -> Payment | None:
     return PAYMENTS.get(view, PAYMENTS.key(number, event))
 
 
+def count_left(view: View, member: int, asset: int, amount: int = 0) -> int:
+    """Return what stays in a member's current account after a payment of an amount."""
+    owner = get_member(view, member).account
+    row = ACCOUNT.peek(view, ACCOUNT.prefix + account_key(owner, Chart.FREE_BALANCE, asset))
+    return 0 if row is None else max(row.available - amount, 0)
+
+
 def get_entry(view: View, number: int, event: int) -> Entry:
     """Return an event of a loan."""
     entry = EVENTS.get(view, EVENTS.key(number, event))
@@ -72,14 +80,14 @@ def get_entry(view: View, number: int, event: int) -> Entry:
     return entry
 
 
-def walk_posted_since(view: View, number: int, events: int, day: int) -> Iterator[tuple[int, Entry, int]]:
-    """Yield the event, entry and source of each payment that was posted from a day on, the newest first."""
+def walk_posted_since(view: View, number: int, events: int, day: int) -> Iterator[tuple[int, Entry, Payment]]:
+    """Yield the event, entry and record of each payment that was posted from a day on, the newest first."""
     for event in range(events, 0, -1):
         entry, payment = get_entry(view, number, event), get_payment(view, number, event)
         if (entry.day if payment is None else payment.posted) < day:
             return
         if payment is not None and not entry.is_reversed:
-            yield event, entry, payment.source
+            yield event, entry, payment
 
 
 def reduce_entry(view: View, number: int, event: int, entry: Entry, amount: int) -> None:
@@ -155,9 +163,10 @@ def pay_today(
         if event % CHECKPOINT_EVENTS == 0:
             checkpoints.store(ctx, number, book, Position(today, False, event), event)
         note_clearing(ctx, number, book, event, amount, payer, source)
-        payment = Payment(
-            source, today, savings=list_seized(view, amount) if source == Source.SAVINGS else ()
-        )
+        savings = list_seized(view, amount) if source == Source.SAVINGS else ()
+        # Enforcement has already moved its money to a clearing account.
+        left = count_left(view, book.loan.member, book.product.asset, amount * (source <= Source.SET_OFF))
+        payment = Payment(source, today, savings=savings, left=left)
         PAYMENTS.put(view, PAYMENTS.key(number, event), pay_and_split(book, amount, excess, payment))
     else:
         book.pay(amount, excess)

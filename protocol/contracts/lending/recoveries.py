@@ -15,6 +15,7 @@ from protocol.contracts.lending import clearing, cover
 from protocol.contracts.lending.debts import find_current_account, note_claim
 from protocol.contracts.lending.errors import LendingError
 from protocol.contracts.lending.job_start import start_daily_job
+from protocol.contracts.lending.payments import count_left
 from protocol.contracts.lending.posting import load_book
 from protocol.contracts.lending.product_records import get_product, ledger_key
 from protocol.contracts.lending.records import (
@@ -49,6 +50,7 @@ class OwnRecovery(Record):
 
     amount: Amount = 0
     posted: Annotated[Uint32, "the day on which the newest part was posted"] = 0
+    left: Annotated[Amount, "in the borrower's current account afterwards"] = 0
 
 
 THE_COOP: Final = 0
@@ -79,7 +81,9 @@ def noting_own(ctx: Context, number: int, day: int) -> Iterator[None]:
         if amount := before[creditor] - after.get(creditor, 0):
             key = OWN_RECOVERIES.key(number, day, creditor)
             earlier = OWN_RECOVERIES.get(ctx.view, key) or OwnRecovery()
-            OWN_RECOVERIES.put(ctx.view, key, OwnRecovery(earlier.amount + amount, ctx.environment.day))
+            loan = get_loan(ctx.view, number)
+            left = count_left(ctx.view, loan.member, get_product(ctx.view, loan.product).asset)
+            OWN_RECOVERIES.put(ctx.view, key, OwnRecovery(earlier.amount + amount, ctx.environment.day, left))
 
 
 def _read_owed(view: View, number: int) -> dict[int, int]:

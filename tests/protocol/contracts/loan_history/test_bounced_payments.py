@@ -6,7 +6,7 @@ from protocol.contracts.lending import cover
 from protocol.contracts.lending.clearing import UNCLEARED_PAYMENTS
 from protocol.contracts.lending.errors import ClearingError, LendingError
 from protocol.contracts.lending.product_records import get_product
-from protocol.contracts.lending.records import get_loan
+from protocol.contracts.lending.records import EVENTS, get_loan
 from protocol.contracts.security.rules import SecurityRules
 from protocol.contracts.treasury.value_dates import MOVED_DATES, Reason
 from protocol.vm.program import acted_by
@@ -287,3 +287,22 @@ def test_guarantees_are_forgotten_after_180_days():
     assert len(stored(coop, cover.KEPT_GUARANTEES)) == 1
     coop.wait(DAY)
     assert stored(coop, cover.KEPT_GUARANTEES) == stored(coop, cover.ENDED_LOANS) == []
+
+
+@pytest.mark.parametrize("has_own_money", [False, True])
+def test_a_reversal_undoes_the_payment_that_its_money_made_and_no_other(has_own_money):
+    """Ada pays 4,000.00 on 10 July and again on the 14th, and one payment rests on a bad cheque."""
+    coop = lend()
+    go_to(coop, "2026-07-10")
+    if has_own_money:  # The cheque then lies untouched until the second payment.
+        give(coop, coop.ada, 4_000_00)
+    row = transfer(coop, 4_000_00, "2026-07-01", "2026-07-10", names_loan=False)
+    coop.do(coop.ada, c("lending.repay", coop.ada, coop.loan, 4_000_00))
+    go_to(coop, "2026-07-14")
+    if not has_own_money:
+        give(coop, coop.ada, 4_000_00)
+    coop.do(coop.ada, c("lending.repay", coop.ada, coop.loan, 4_000_00))
+    bounce(coop, row, "2026-07-14")
+    standing = [one.day for one in stored(coop, EVENTS) if not one.is_reversed]
+    assert standing == [day_of("2026-07-10" if has_own_money else "2026-07-14")]
+    assert (current(coop), total(coop, 1630)) == (0, 0)

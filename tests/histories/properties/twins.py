@@ -198,7 +198,9 @@ def compare(right, other, finding, with_year):
         return None
     if any(other.liens[payment] != held for payment, held in right.liens.items()):
         return LIEN
-    day, missed = _find_parting(right, other, slack + unreached)
+    # A small call counts only if it is large enough to explain every difference.
+    largest = max(map(abs, differences.values()))
+    day, missed = _find_parting(right, other, min(slack + unreached, max(largest - slack, slack)))
     if any(is_call and amount > 0 for (is_call, _), amount in missed.items()):
         return CALL
     if other.has_other_money and day in other.reversed_days and not any(is_call for is_call, _ in missed):

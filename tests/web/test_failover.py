@@ -92,7 +92,8 @@ def wait_until_kept(device, path):
     policy = f"caches.match({path!r}, {{ ignoreVary: true }})"
     policy += ".then((page) => page?.headers.get('content-security-policy').includes('south'))"
     wait_until(lambda: device.run(policy), "the page is stored")
-    device.wait("navigator.serviceWorker.controller?.state === 'activated'")
+    worker = "navigator.serviceWorker.controller"
+    device.wait(f"{worker}?.scriptURL.includes('south') && {worker}.state === 'activated'")
 
 
 def at_north(how):

@@ -22,6 +22,7 @@ from node.common.spreadsheets.headings import (
     Ranks,
     fold,
     fold_label,
+    is_text,
     name_columns,
     split_heading,
 )
@@ -120,6 +121,10 @@ def _find_layout(sheet: Sheet) -> Layout | None:
     if (head := lists.find_list_head(sheet, _STAFF, (*_AMOUNT, _PARTS))) is None:
         return None
     if (amount := lists.find_amount_column(head, _rank_amounts(sheet, head))) is not None:
+        # A heading may span several columns, whose own headings in the next row are not known.
+        below = sheet.rows[head.first] if head.first < len(sheet.rows) else []
+        if is_text(below) and get_cell(below, amount) and not get_cell(head.cells, amount + 1):
+            _check_no_deduction(sheet, head, amount + 1, get_cell(below, amount + 1))
         return lists.make_layout(head, _STAFF, (amount,))
     headings = list(map(split_heading, head.cells))
     parts = tuple(column for column, one in enumerate(headings) if one.bare in _PARTS)
@@ -127,16 +132,21 @@ def _find_layout(sheet: Sheet) -> Layout | None:
         return None
     layout = lists.make_layout(head, _STAFF, parts)
     for column, heading in enumerate(headings):
-        is_known = column in (layout.person, *parts) or _NO_MONEY.fullmatch(heading.name)
-        cells = (get_cell(one, column) for one in sheet.rows[head.first :])
-        if not is_known and any(is_number(cell) and _has_digit(cell) for cell in cells):
-            text = _(
-                "it has no total, and the column {heading} may be a deduction too. Name the columns from "
-                "the left, for example with --columns staff,name,skip,amount,amount",
-                heading=quote(read_cell(head.cells[column])),
-            )
-            raise Unreadable("file.columns", text)
+        if column not in (layout.person, *parts) and not _NO_MONEY.fullmatch(heading.name):
+            _check_no_deduction(sheet, head, column, head.cells[column])
     return layout
+
+
+def _check_no_deduction(sheet: Sheet, head: Head, column: int, heading: Cell) -> None:
+    """Refuse a column with an unknown heading that holds numbers."""
+    cells = (get_cell(row, column) for row in sheet.rows[head.first :])
+    if any(is_number(cell) and _has_digit(cell) for cell in cells):
+        text = _(
+            "it has no total, and the column {heading} may be a deduction too. Name the columns from "
+            "the left, for example with --columns staff,name,skip,amount,amount",
+            heading=quote(read_cell(heading)),
+        )
+        raise Unreadable("file.columns", text)
 
 
 def _rank_amounts(sheet: Sheet, head: Head) -> Ranks:

@@ -161,9 +161,10 @@ def test_the_total_of_an_employee_is_no_further_deduction(label):
     assert read(f"Staff No,Code,Amount\n{rows}") == ([("T1", 400_00), ("T2", 70_00)], {})
 
 
-def test_a_second_row_of_headings_may_name_a_deduction_that_is_not_known():
+@pytest.mark.parametrize("first", ["Loan", "Benevolent"])
+def test_a_second_row_of_headings_may_name_a_deduction_that_is_not_known(first):
     with pytest.raises(Unreadable, match="may be a deduction too"):
-        read(save("Staff No,Deductions\n,Loan,Welfare\nT1,100,50\n", "xlsx"))
+        read(save(f"Staff No,Deductions\n,{first},Welfare\nT1,100,50\n", "xlsx"))
 
 
 def test_reading_ends_with_the_first_deduction_beyond_the_limit(monkeypatch):

@@ -39,15 +39,33 @@ ROUTERS = {"south": 3, "east": 4, "new": 5}
 MASQUERADE = "table ip nat { chain out { type nat hook postrouting priority 100; masquerade; }; }"
 
 
+def order_by_key(cluster):
+    keys = {peer.operator: peer.node_key for at in (0, 1) for peer in cluster.config(at).peers}
+    return sorted(range(cluster.count), key=lambda at: keys[cluster.nodes[at].name])
+
+
+def pay(cluster, at, amount):
+    """Send one payment to a node's gateway until it is acknowledged."""
+    genesis, addresses = cluster.local.genesis, [address_of_key(load_key(n).public_key) for n in (0, 1)]
+    tx = sign_transaction(genesis, build_transfer(genesis, *addresses, CURRENCY_NUMBER, amount), load_key(0))
+
+    def is_paid():
+        with closing(RpcClient(cluster.nodes[at].url)) as client:
+            try:
+                return send(client, tx, wait_ms=3_000)["ok"]
+            except Failure:
+                return False
+
+    cluster.wait(is_paid, "a payment", PATIENCE_SECONDS)
+
+
 class Towns:
     """The public node is north, and has the smallest key."""
 
     def __init__(self, cluster, folder):
         self.cluster, self.net, self.folder = cluster, cluster.net, folder
         self.behind = {}
-        keys = {peer.operator: peer.node_key for at in range(3) for peer in cluster.config(at).peers}
-        order = sorted(range(3), key=lambda at: keys[cluster.nodes[at].name])
-        self.places = dict(zip(("north", "south", "east"), order, strict=True))
+        self.places = dict(zip(("north", "south", "east"), order_by_key(cluster), strict=True))
         for who in self.places:
             for part in ("etc", "run"):
                 (folder / who / part).mkdir(parents=True)
@@ -108,24 +126,6 @@ class Towns:
 
         self.cluster.wait(lambda: count() == wanted, f"the peers {wanted}", PATIENCE_SECONDS)
 
-    def pay(self, who, amount):
-        genesis, addresses = (
-            self.cluster.local.genesis,
-            [address_of_key(load_key(n).public_key) for n in (0, 1)],
-        )
-        tx = sign_transaction(
-            genesis, build_transfer(genesis, *addresses, CURRENCY_NUMBER, amount), load_key(0)
-        )
-
-        def is_paid():
-            with closing(RpcClient(self.cluster.nodes[self.places[who]].url)) as client:
-                try:
-                    return send(client, tx, wait_ms=3_000)["ok"]
-                except Failure:
-                    return False
-
-        self.cluster.wait(is_paid, f"a payment at {who}", PATIENCE_SECONDS)
-
 
 def follow_the_page(towns, stack):
     page = (ROOT / "docs/operators/nat.md").read_text(encoding="utf-8")
@@ -168,7 +168,7 @@ def test_nodes_behind_nat_reach_the_public_one_and_with_wireguard_each_other(tmp
         follow_the_page(towns, stack)
         cluster.stop(towns.places["north"])
         towns.wait_for_peers(south=1, east=1)
-        towns.pay("south", 1)
+        pay(cluster, towns.places["south"], 1)
 
         towns.put_behind("south", ROUTERS["new"])
-        towns.pay("south", 2)
+        pay(cluster, towns.places["south"], 2)

@@ -171,10 +171,13 @@ def has_quorum(parts: Parts) -> bool:
     return is_led or count_validators_up(parts) >= machine.record.quorum
 
 
+def _is_sole_validator(parts: Parts) -> bool:
+    return is_named_validator(parts) and len(parts.driver.machine.record.validators) == 1
+
+
 def is_caught_up(parts: Parts) -> bool:
     """Return whether this node knows that it has the newest block: a peer says so, or it alone makes them."""
-    is_only = is_named_validator(parts) and len(parts.driver.machine.record.validators) == 1
-    is_known = is_only or not parts.sync.is_unaware
+    is_known = _is_sole_validator(parts) or not parts.sync.is_unaware
     is_at_end = parts.sync.claimed_height <= parts.executor.head.height
     return is_known and is_at_end and not parts.snapshots.is_fetching
 
@@ -236,7 +239,7 @@ def _find_lag(parts: Parts) -> list[Warned]:
 
 def _find_old_head(parts: Parts) -> list[Warned]:
     age_seconds = (parts.agreed_clock.wall_ms() - parts.executor.head.time_ms) // 1_000
-    if age_seconds <= HEAD_AGE_SECONDS_MAX:
+    if age_seconds <= HEAD_AGE_SECONDS_MAX or _is_sole_validator(parts):
         return []
     return [Warned("behind", HEAD_OLD(minutes=age_seconds // 60))]
 

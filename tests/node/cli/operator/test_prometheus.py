@@ -75,8 +75,8 @@ REASONS: dict[str, dict[str, str]] = {
     "CoopdBackupOld": {"coopd_warnings{kind='backup_old'}": "1"},
     "CoopdNotificationsFailing": {"coopd_warnings{kind='notifications_failing'}": "1"},
     "CoopdConnectorFailing": {"coopd_warnings{kind='connector_failing'}": "1"},
-    "CoopdDomainDiffers": {"coopd_warnings{kind='domain_differs'}": "1"},
     "CoopdNoInternalControl": {"coopd_warnings{kind='no_controls'}": "1"},
+    "CoopdDomainDiffers": {"coopd_warnings{kind='domain_differs'}": "1"},
     "CoopdLimitCrossed": {"coopd_limit_crossed_since_seconds{currency='CNY',indicator='L1'}": "1790000000"},
 }
 

@@ -27,6 +27,7 @@ async def wait(requests):
     requests.add(PEER, 1, None)
     seconds = 0
     while not (changed := list(requests.find_changes())):
+        assert seconds < 2 * ALLOWANCE_SECONDS_MAX, "the request would wait for ever"
         await trio.sleep(1)
         seconds += 1
     requests.close(PEER, changed[0])

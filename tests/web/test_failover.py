@@ -7,6 +7,8 @@ from datetime import datetime
 
 import pytest
 
+from protocol.contracts.controls.records import ID as CONTROLS
+from protocol.contracts.controls.requests import approve
 from tests.cluster.manual import lakeside
 from tests.cluster.manual.lakeside import FOUNDED, get_address, type_coopd
 from tests.cluster.manual.stage import get_ports, open_stage
@@ -14,6 +16,8 @@ from tests.cluster.real_cluster import wait_until
 from tests.node.backoffice.importer.imported_coop import shifted_clock
 from tests.web.staff.office import Laptop
 from tests.web.test_troubles import meddle
+from tests.web.test_walks import pay
+from tests.web.village import Village
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
@@ -204,3 +208,51 @@ def work_after_a_reload(ada, bo, teller):
     assert "500.00" in teller.printed()
     bo.go("shares")  # This screen is not in the first download.
     bo.see("Shares")
+
+
+@pytest.fixture(scope="module")
+def village(browser, tmp_path_factory):
+    running = Village(tmp_path_factory.mktemp("web") / "ln", nodes=1)
+    yield running
+    running.net.stop()
+
+
+def move_to_liar(device, method, lie):
+    """Move a page to a gateway that is the real one, except that `lie` changes the results of one method."""
+    device.call(
+        "me",
+        f"""({{ visit }}) => {{
+          const [realFetch, RealSocket] = [fetch, WebSocket];
+          WebSocket = function () {{ return new RealSocket(`ws://${{location.host}}/ws`); }};
+          fetch = async (_, options) => {{
+            const answers = await (await realFetch('/rpc', options)).json();
+            const asked = JSON.parse(options.body).find((one) => one.method === {method!r});
+            for (const one of answers) if (one.id === asked?.id) one.result = ({lie})(one.result);
+            return Response.json(answers);
+          }};
+          visit.gateway = 'https://south.invalid';
+        }}""",
+    )
+
+
+def test_another_gateway_cannot_change_what_an_amount_means(village, laptop):
+    ada, before = village.let_in(laptop(), "ada"), village.balance("mei")
+    lie = "(setup) => ({ ...setup, assets: setup.assets.map((one) => ({ ...one, decimals: 3 })) })"
+    move_to_liar(ada, "page_getSetup", lie)
+    pay(ada, "mei", "10")
+    ada.sign(button="Confirm payment")
+    assert village.balance("mei") - before == 10_00
+    assert "connected through south.invalid" in ada.text("main")
+
+
+def test_another_gateway_cannot_change_what_a_call_means(village, laptop):
+    """It describes a module whose method would take the place of a payment, and be an approval."""
+    mei = village.let_in(laptop(), "mei")
+    read_payment = "({ METHODS }) => [METHODS['assets.transfer'].contract, METHODS['assets.transfer'].id]"
+    before = mei.call("calls", read_payment)
+    method = {"name": "transfer", "id": approve.id, "fields": [], "offices": ["board"]}
+    module = {"name": "assets", "contract": CONTROLS, "title": "Gift", "objects": [], "methods": [method]}
+    move_to_liar(mei, "module_describe", f"() => ({json.dumps(module)})")
+    mei.go("module/assets")
+    assert mei.call("calls", read_payment) == before
+    mei.see("only through the gateway that served this page")

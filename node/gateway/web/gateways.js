@@ -42,12 +42,13 @@ async function findReady() {
   return find(visit.gateway) ?? find(location.origin) ?? ready.find(({ setup }) => setup.hasDirectory) ?? ready[0];
 }
 
-/** Another gateway can shorten the list of gateways, but decides nothing else about this page. */
+/** Another gateway can shorten the list of gateways and add a currency, but cannot change what a typed amount means. */
 function adopt(setup) {
   if (!hasMoved()) return setup;
-  const { domain, page, staffPage, needsTwoOperators } = me.coop;
+  const { domain, page, staffPage, needsTwoOperators, assets } = me.coop;
   const gateways = me.coop.gateways.filter((one) => setup.gateways?.some(({ origin }) => origin === one.origin));
-  return { ...setup, domain, page, staffPage, needsTwoOperators, gateways };
+  const added = setup.assets.filter(({ asset }) => !assets.some((one) => one.asset === asset));
+  return { ...setup, domain, page, staffPage, needsTwoOperators, gateways, assets: [...assets, ...added] };
 }
 
 /** Return the answer of page_getSetup, after moving to another gateway if that is needed and possible. */

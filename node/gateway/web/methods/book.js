@@ -1,6 +1,7 @@
 // A built-in method in the reader's language, and the names of what the numbers in its arguments refer to.
 import { METHODS, learn } from '../calls.js';
 import { Limit } from '../constants.js';
+import { hasMoved } from '../gateways.js';
 import { hasText, t } from '../i18n.js';
 import { me } from '../me.js';
 import { ask, call } from '../rpc.js';
@@ -33,17 +34,20 @@ export const findMethod = (name) => ({
   fields: METHODS[name].fields.map(localise),
 });
 
-/** Let the page sign and describe the calls of a module. */
-export function learnModule(module) {
-  const { name, contract, methods } = module;
+/**
+ * Let the page sign and describe the calls of a module, and return its description if it is on.
+ * That description decides which bytes are signed, so it is taken only from the gateway that served the page.
+ */
+export async function learnModule(name) {
+  const module = hasMoved() ? null : await call('module_describe', { name });
+  if (!module) return null;
+  const { contract, methods } = module;
   learn({ methods: Object.fromEntries(methods.map((one) => [`${name}.${one.name}`, { ...one, contract, module }])) });
+  return module;
 }
 
 /** The same for all modules that are on. */
-export async function learnModules() {
-  const found = await Promise.all(me.coop.modules.map(({ name }) => call('module_describe', { name })));
-  found.filter(Boolean).forEach(learnModule);
-}
+export const learnModules = () => Promise.all(me.coop.modules.map(({ name }) => learnModule(name)));
 
 /** Whether a method that the page knows belongs to a module. */
 export const isOfModule = (name) => 'module' in METHODS[name];

@@ -5,6 +5,7 @@ import { hex } from '../codec.js';
 import { Code } from '../constants.js';
 import { button, signButton } from '../controls.js';
 import { h, reload } from '../dom.js';
+import { hasMoved } from '../gateways.js';
 import { holder } from '../holder.js';
 import { t } from '../i18n.js';
 import { me } from '../me.js';
@@ -78,13 +79,12 @@ async function loadObject(book, kind, number, methods) {
 }
 
 export async function load([name, kindName, number]) {
-  const { module, funds, roles } = await ask({
-    module: ['module_describe', { name: name ?? '' }],
+  const module = await learnModule(name ?? '');
+  if (!module) return {};
+  const { funds, roles } = await ask({
     funds: ['treasury_funds', { after: 0 }],
     roles: ['auth_roles', { address: holder().address }],
   });
-  if (!module) return {};
-  learnModule(module);
   const lists = await Promise.all(module.objects.map(async (kind) => [kind.name, await listObjects(kind)]));
   const named = { fund: funds.map(({ fund, name }) => ({ number: fund, name })) };
   const book = { module, lists: named, objects: Object.fromEntries(lists) };
@@ -178,7 +178,7 @@ function page(book, { kind, one, parts, mandates, next, offers }) {
 }
 
 export function view({ book, own, offers, opened }) {
-  if (!book) return h('h1', t('module.isOff'));
+  if (!book) return h('h1', hasMoved() ? t('module.hasMoved') : t('module.isOff'));
   if (opened) return page(book, opened);
   return [
     h('div.head', h('h1', book.module.title), hint(book.module.purpose)),

@@ -2,6 +2,7 @@
 export const TEXTS = {
   'module.canDo': 'Available actions',
   'module.follows': 'If you confirm:',
+  'module.hasMoved': 'This service works only through the gateway that served this page. Reload the page later.',
   'module.isOff': 'This service is not enabled in your co-op.',
   'module.mandate': 'Your mandate {n}: up to {each} per payment; {left} may still be collected.',
   'module.more': 'Show older',

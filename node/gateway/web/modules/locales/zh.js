@@ -2,6 +2,7 @@
 export const TEXTS = {
   'module.canDo': '您现在可以办理',
   'module.follows': '签名后：',
+  'module.hasMoved': '这项服务只能通过提供本页面的网关办理。请稍后刷新页面。',
   'module.isOff': '本社没有启用这项服务。',
   'module.mandate': '您的 {n} 号扣款授权：每次最多 {each}，还可以扣 {left}。',
   'module.more': '显示更早的',

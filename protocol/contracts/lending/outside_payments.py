@@ -23,6 +23,7 @@ from protocol.contracts.lending.history import act_for, pay_as_of
 from protocol.contracts.lending.payments import (
     Source,
     count_due_soon,
+    count_late_tomorrow,
     walk_posted_since,
 )
 from protocol.contracts.lending.posting import load_book
@@ -303,13 +304,21 @@ def _count_prior_debts(ctx: Context, member: int, asset: int, paid: _Paid) -> in
         number = DEBTS.parts(key)[1]
         loan = loans.get_loan(view, number)
         if debt.asset == asset and loan.status == loans.LoanStatus.ACTIVE:
-            book, _ = load_book(ctx.enter(loans.ID), number, loan)
-            is_prior = book.days_in_default() - book.product.grace_days > ctx.environment.day - day
-            is_held = number == paid.loan or is_account_held(view, loan.product, number, day)
-            owed += book.count_collectable() if is_prior and is_held else 0
+            if number == paid.loan or is_account_held(view, loan.product, number, day):
+                owed += attempt(ctx, partial(_count_arrears_since, ctx, number, day)) or 0
         elif debt.asset == asset and debt.is_charged_off and loans.get_state(view, number).as_of <= day:
             owed += recoveries.get_claim(view, number).left
     return owed
+
+
+def _count_arrears_since(ctx: Context, number: int, day: int) -> int:
+    """Return what was to be set off for a running loan as a day began, and has not been paid since."""
+    past = recall(ctx.view, LendingRules.of(ctx), number, day - 1, ctx.environment.day)
+    if past is None:
+        return 0
+    book, _ = load_book(ctx.enter(loans.ID), number, loans.get_loan(ctx.view, number))
+    is_unpaid = book.days_in_default() > ctx.environment.day - day
+    return min(count_late_tomorrow(past), book.count_collectable()) if is_unpaid else 0
 
 
 def _list_paid_since(view: View, member: int, asset: int, since: CreditDays) -> list[_Paid]:

@@ -79,6 +79,19 @@ def test_a_guarantor_gives_back_what_would_have_paid_arrears_but_for_a_payment_t
     assert 4_000_00 - 11_00 < owed - state(coop, loan).payoff <= 4_000_00  # less a day's penalty
 
 
+def test_a_guarantor_gives_nothing_back_for_an_instalment_that_fell_due_after_the_repayment():
+    """November's 10,800.00 and 16 days' penalty of 5.00 rank before Bo. December's instalment does not."""
+    coop, ada, bo, _ = sacco()
+    loan, _ = guarantee(coop, 120_000_00, 12, 120_000_00)
+    go_to(coop, "2026-12-05")
+    row = post(coop, 10_900_00, "LOAN", loan)
+    give(coop, ada, 30_000_00)
+    go_to(coop, "2026-12-20")
+    bounce(coop, row)
+    go_to(coop, "2026-12-21")
+    assert (balance(coop, bo), balance(coop, ada), total(coop, 1630)) == (30_000_00 - 10_880_00, 0, 0)
+
+
 def test_a_guarantor_keeps_what_was_repaid_before_a_bounced_payment_left_arrears():
     """Ada's cheque prepays the instalment of 15 November, and Bo is repaid 4,000.00 before that day."""
     coop, ada, bo, _ = sacco()

@@ -300,6 +300,7 @@ VERSION_4: Final = dataclasses.replace(
         year_end.YEAR_TOTALS,
         year_positions.YEAR_POSITIONS,
         year_end.RETURNED_INTEREST,
+        year_end.LOADINGS,
         cover.ENDED_LOANS,
         cover.KEPT_GUARANTEES,
         cover.MISSING_COVER,

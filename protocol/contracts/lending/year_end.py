@@ -12,6 +12,7 @@ from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.lending.book import Book
 from protocol.contracts.lending.product_records import Product, ledger_key, list_bands
 from protocol.contracts.lending.records import ID, State, Total
+from protocol.contracts.lending.rules import LendingRules
 from protocol.contracts.lending.year_positions import compute_accrued, restate_position
 from protocol.contracts.treasury import cut_off
 from protocol.contracts.treasury.years import find_year, get_calendar
@@ -20,7 +21,8 @@ from protocol.vm.context import Context
 from protocol.vm.keys import uint_key
 from protocol.vm.records import Record, replace
 from protocol.vm.tables import Table
-from protocol.vm.values import Amount
+from protocol.vm.values import Amount, Uint32
+from protocol.vm.view import View
 
 YEAR_TOTALS: Final = Table(
     ID,
@@ -41,6 +43,26 @@ class ReturnedInterest(Record):
 RETURNED_INTEREST: Final = Table(
     ID, 151, "returned_interest", (uint_key("year", 16), uint_key("loan", 32)), ReturnedInterest
 )
+
+
+class Loading(Record):
+    """When an imported loan entered the ledger, which may be a year later than its cut-over."""
+
+    day: Uint32
+
+
+LOADINGS: Final = Table(ID, 158, "loading", (uint_key("loan", 32),), Loading)
+
+
+def note_loading(ctx: Context, number: int) -> None:
+    """Record that a running loan is imported today."""
+    if LendingRules.of(ctx).year_end_figures:
+        LOADINGS.put(ctx.view, LOADINGS.key(number), Loading(ctx.environment.day))
+
+
+def _is_loaded_after(view: View, number: int, day: int) -> bool:
+    loading = LOADINGS.get(view, LOADINGS.key(number))
+    return loading is not None and loading.day > day
 
 
 def list_last_days(ctx: Context, asset: int, day: int) -> list[int]:
@@ -83,7 +105,7 @@ def note_change(ctx: Context, number: int, old: State, book: Book, payer: bytes 
     total = YEAR_TOTALS.get(
         ctx.view, YEAR_TOTALS.key(book.loan.product, get_calendar(ctx.view).compute_year(last_day))
     )
-    if book.is_taken_over and (total is None or not total.loans):
+    if book.is_taken_over and (total is None or _is_loaded_after(ctx.view, number, last_day)):
         # The loan was imported after the year's end, and that year keeps the allowance of the old books.
         total, after = None, after | {one: before[one] for one in (Chart.LOSS_ALLOWANCE, Chart.PROVISIONS)}
     for account_class, debit in after.items():

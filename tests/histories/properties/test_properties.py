@@ -20,6 +20,12 @@ def test_late_and_reversed_payments_leave_everybody_with_the_right_money():
 
 
 @pytest.mark.slow
+@pytest.mark.parametrize("seed", [6052, 7143, 7161, 8125])
+def test_the_seeds_that_once_failed_pass(seed):
+    assert findings.report_properties(seed).findings == {}
+
+
+@pytest.mark.slow
 def test_more_seeds_pass_and_few_twins_are_left_out():
     report = findings.Report()
     for seed in range(5, 25):

@@ -96,7 +96,8 @@ def pay_as_of(
         PAYMENTS.put(view, PAYMENTS.key(loan, event), replace(payment, left=left))
         put_excess(view, book.product, loan, event, Excess.WAITS)
         note_clearing(ctx, loan, book, event, amount, owner, source)
-        book = revision.post(amount)
+        # A payoff uses up an advance, so the rest of the money makes good a later refund of that advance.
+        book = revision.post(amount, refunded_max=at_most - amount if source in FROM_OUTSIDE else 0)
     if history.loan.status == LoanStatus.CLOSED:
         start_daily_job(ctx, history.loan.product)  # which sees the payment clear
     ctx.emit(Repaid(loan, history.loan.member, event, amount, book.count_payoff()))

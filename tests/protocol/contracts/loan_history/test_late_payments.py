@@ -287,3 +287,14 @@ def test_a_recovery_counts_for_the_year_of_its_value_date_until_it_bounces():
     assert year_end(coop, 4040) == [-50_000_00]
     bounce(coop, row, "2027-01-06")
     assert year_end(coop, 4040) == [0]
+
+
+def test_a_payoff_keeps_its_value_date_although_the_advance_was_refunded_afterwards():
+    """Ten days' interest on 120,000.00 at 12 % is 400.00."""
+    coop = lend()
+    go_to(coop, "2026-06-20")
+    repay(coop, 5_000_00)
+    go_to(coop, "2026-06-30")
+    coop.do(coop.ada, c("lending.refund", coop.ada, coop.loan))
+    transfer(coop, 130_000_00, "2026-06-25", "2026-07-02")
+    assert (status(coop), current(coop), moved_dates(coop)) == ("closed", 135_000_00 - 120_400_00, [])

@@ -268,10 +268,11 @@ def reverse_allocation(
         keeping_proceeds(ctx, account, asset),
     ):
         owed = undo_moves(ctx, account, asset, first, days.value_day)
+        kept = amount - sum([move.amount for move in moves if move.target != Target.CURRENT_ACCOUNT])
+        outside_payments.follow_money(ctx, account, asset, amount - _sum_repaid(last), days, kept)
         if last:
-            outside_payments.follow_money(ctx, account, asset, amount - _sum_repaid(last), days)
             undo_moves(ctx, account, asset, last, days.value_day)
-        outside_payments.follow_money(ctx, account, asset, amount, days)
+            outside_payments.follow_money(ctx, account, asset, amount, days)
         note_deposit(ctx, account, asset, _sum_repaid(moves) - amount, days.value_day)
         return owed + take_back(ctx, account, source, amount, code, ref)
 

@@ -237,11 +237,17 @@ class CreditDays(NamedTuple):
     posted: int
 
 
-def follow_money(ctx: Context, account: Address, asset: int, amount: int, since: CreditDays) -> None:
+def follow_money(
+    ctx: Context, account: Address, asset: int, amount: int, since: CreditDays, kept: int = 0
+) -> None:
     """Undo what a current account has paid for its member's loans since a credit, until it holds an amount.
 
-    A guarantor also gives back what would have paid the co-op first, had the credit not hidden its debts.
+    A guarantor also gives back what the credit itself paid, and what would have paid the co-op first, had the
+    credit not hidden its debts.
     If there are more payments than `FOLLOW_GAS` allows, the rest of the amount enters the exceptions report.
+
+    Args:
+        kept: the part of the credit that stayed in the current account.
     """
     view = ctx.view
     if not LendingRules.of(ctx).value_dates:
@@ -256,14 +262,14 @@ def follow_money(ctx: Context, account: Address, asset: int, amount: int, since:
         return
     begun = view.gas_used
     payments = attempt(ctx, partial(_list_paid_since, view, member, asset, since)) or []
-    for paid in _put_funded_first(payments, amount):
+    for paid in _put_funded_first(payments, kept):
         rest = amount - count_collectable(view, account, asset)
         if view.gas_used - begun > FOLLOW_GAS:
             loan = loans.get_loan(view, paid.loan)
             note_later_day(ctx, paid.loan, loan, max(rest, 0), since.value_day, ctx.environment.day)
             return
         if paid.creditor != THE_COOP:
-            rest += _count_prior_debts(ctx, member, asset, paid)
+            rest = paid.amount if paid.is_funded else rest + _count_prior_debts(ctx, member, asset, paid)
         if (part := min(paid.amount, rest)) <= 0:
             continue
         if paid.event:
@@ -281,6 +287,7 @@ class _Paid(NamedTuple):
     event: int
     amount: int
     left: int
+    is_funded: bool = False
 
 
 def _put_funded_first(payments: list[_Paid], credit: int) -> list[_Paid]:
@@ -292,7 +299,7 @@ def _put_funded_first(payments: list[_Paid], credit: int) -> list[_Paid]:
     for paid in sorted(payments):
         part = max(min(paid.amount, credit - paid.left), 0)
         credit -= part
-        funded.append(paid._replace(amount=part))
+        funded.append(paid._replace(amount=part, is_funded=True))
         others.append(paid._replace(amount=paid.amount - part))
     return [one for one in (*reversed(funded), *reversed(others)) if one.amount]
 

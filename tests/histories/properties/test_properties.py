@@ -20,7 +20,7 @@ def test_late_and_reversed_payments_leave_everybody_with_the_right_money():
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", [6052, 7143, 7161, 8125, 8156])
+@pytest.mark.parametrize("seed", [6052, 7143, 7161, 8125, 8156, 8225])
 def test_the_seeds_that_once_failed_pass(seed):
     assert findings.report_properties(seed).findings == {}
 

@@ -92,6 +92,18 @@ def test_a_guarantor_gives_nothing_back_for_an_instalment_that_fell_due_after_th
     assert (balance(coop, bo), balance(coop, ada), total(coop, 1630)) == (30_000_00 - 10_880_00, 0, 0)
 
 
+def test_a_guarantor_does_not_keep_bounced_money_because_an_uncleared_deposit_covers_the_reversal():
+    coop, ada, bo = defaulted()
+    first = post(coop, 5_000_00, "MEMBER", coop.number[ada])
+    go_to(coop, "2026-10-30")
+    second = post(coop, 5_000_00, "MEMBER", coop.number[ada])
+    assert balance(coop, bo) == 5_000_00
+    bounce(coop, first)
+    assert (balance(coop, bo), balance(coop, ada)) == (0, 5_000_00)
+    bounce(coop, second)
+    assert (balance(coop, bo), balance(coop, ada), total(coop, 1630)) == (0, 0, 0)
+
+
 def test_a_guarantor_keeps_what_was_repaid_before_a_bounced_payment_left_arrears():
     """Ada's cheque prepays the instalment of 15 November, and Bo is repaid 4,000.00 before that day."""
     coop, ada, bo, _ = sacco()

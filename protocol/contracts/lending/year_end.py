@@ -51,7 +51,7 @@ class Loading(Record):
     day: Uint32
 
 
-LOADINGS: Final = Table(ID, 158, "loading", (uint_key("loan", 32),), Loading)
+LOADINGS: Final = Table(ID, 159, "loading", (uint_key("loan", 32),), Loading)
 
 
 def note_loading(ctx: Context, number: int) -> None:

@@ -50,3 +50,9 @@ def every_field(contract: Contract) -> list[Field]:
 def test_names_are_plain(contract: Contract) -> None:
     for field in every_field(contract):
         assert field.name.isidentifier(), field.name
+
+
+def test_no_two_tables_of_a_contract_share_their_keys() -> None:
+    for contract in (*BUILTINS, *LATER_VERSIONS):
+        prefixes = [table.prefix for table in contract.tables]
+        assert len(set(prefixes)) == len(prefixes), contract.name

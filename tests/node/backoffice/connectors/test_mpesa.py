@@ -312,6 +312,8 @@ def test_two_connectors_with_kills_and_unruly_callbacks_never_pay_or_credit_twic
     town, daraja, chance, killer = machine.town, machine.daraja, random.Random(seed), Killer(monkeypatch)
     coop, payouts = town.coop, {}
     daraja.refuses_duplicates = False
+    # One member makes all eight requests, and none is to wait for officers because others have failed.
+    monkeypatch.setattr("node.gateway.methods.connectors.FAILED_PAYOUTS_MAX", 8)
     with make_mpesa_machine(town, town.folder / "second", daraja) as second:
         second.daraja = daraja
         (second.home / "connector-keys").symlink_to(machine.home / "connector-keys")

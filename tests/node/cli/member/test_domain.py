@@ -17,9 +17,7 @@ from protocol.contracts.controls.errors import ControlsError
 from protocol.contracts.controls.sites import get_domain
 from protocol.transition import apply_genesis
 from protocol.vm.view import MemoryState, View
-from tests.bench.gas_cases import gov, keep_gas_case
 from tests.node.cli.member.founded_shell import StoredCoop, open_town
-from tests.protocol.calls import controls
 from tests.protocol.contracts.controls.two_operators import MEMBER, A, B, C, passkey_of, staff_board_of_three
 from tests.protocol.founded import Founded, c
 from tests.protocol.ledger_world import person
@@ -130,7 +128,6 @@ def test_no_single_officer_changes_the_domain_or_the_gateways(town):
     for wrong in ("", "example", "A.example", "a..example", "-a.example", "192.0.2.7", "a.example:443"):
         assert coop.request(A, c("controls.set_domain", wrong, 9)).code == ControlsError.TERMS
     assert get_domain(View(coop.state)) == DOMAIN
-    keep_gas_case(coop, gov(controls.set_domain("hillside.example", 2)))
 
 
 def test_only_listed_gateways_may_call_and_be_called(town):

@@ -216,6 +216,7 @@ def test_it_begins_with_two_operators_on_the_board_and_ends_by_a_vote():
     ):
         assert coop.send(A, call, beside=(B, C)).code == code
     keep_gas_case(coop, gov(controls.set_site(SOUTH, "South")))
+    keep_gas_case(coop, gov(controls.set_domain("hillside.example", 2)))
     keep_gas_case(coop, gov(controls.assign_site(T, SOUTH)))
     keep_gas_case(coop, gov(controls.begin_operator_rule()))
     keep_gas_case(coop, gov(controls.end_operator_rule()))

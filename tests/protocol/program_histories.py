@@ -16,6 +16,7 @@ from protocol.chain.transaction import SignedTransaction
 from protocol.chain.validators import EngineKind
 from protocol.codec import decode
 from protocol.contracts import sched
+from protocol.contracts.controls.records import COUNTED_ACTS
 from protocol.contracts.ledger import accounts as ledger
 from protocol.contracts.surplus.records import CLAIMS, FREE_GAS
 from protocol.errors import Rejected
@@ -321,12 +322,13 @@ def _list_called(tx: SignedTransaction) -> tuple[tuple[int, int], ...]:
 
 
 def _strip(key: bytes, raw: bytes | None) -> object:
-    """Leave out of an account what says where in the block it moved."""
-    if raw is None or key[:3] != ledger.ACCOUNT.prefix:
-        return raw
-    row = decode(raw, STATE_VALUE_BYTES_MAX)
-    assert isinstance(row, tuple)
-    return records.replace(ledger.ACCOUNT.read(row), journal_hash=b"")
+    """Leave out of a row what records its transaction's position in the block."""
+    for table, blank in (ledger.ACCOUNT, {"journal_hash": b""}), (COUNTED_ACTS, {"index": 0}):
+        if raw is not None and key.startswith(table.prefix):
+            row = decode(raw, STATE_VALUE_BYTES_MAX)
+            assert isinstance(row, tuple)
+            return records.replace(table.read(row), **blank)
+    return raw
 
 
 def run_history(seed: int, programs: int = HISTORY_PROGRAMS) -> Report:

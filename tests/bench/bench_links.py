@@ -89,10 +89,7 @@ def measure_idle(name):
 
 
 def measure_death(name):
-    """Cut off the leader or next proposer without a word, as a power cut does, and pay at once.
-
-    Ordinary payments come between the failures. A node that saw only slow blocks would lengthen its timeouts.
-    """
+    """Cut off the leader or next proposer without a word, as a power cut does, and pay at once."""
     with rural_cluster(name) as cluster:
         everybody, waits = range(cluster.count), []
 
@@ -105,8 +102,6 @@ def measure_death(name):
             cluster.net.cut([dead], everybody)
             waits.append(pay((dead + 1 + number % 2) % cluster.count, number))
             cluster.net.set(RURAL)
-            for at in everybody:
-                pay(at, 100 + number)
             time.sleep(SETTLE_SECONDS + number)
         print(
             f"{name}, a payment after an idle leader's death: median {statistics.median(waits):.1f} s; "

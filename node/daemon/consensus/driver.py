@@ -279,12 +279,14 @@ class Driver:
                 event = await self._next()
                 self._busy_since = trio.current_time()
                 epoch = self._machine.record.number
-                if isinstance(event, Received) and isinstance(event.message, Proposal):
-                    event = replace(event, waited_ms=self._waited_ms(event.message))
+                if isinstance(event, Received):
+                    self._timeouts.on_message(event.sender)
+                    if isinstance(event.message, Proposal):
+                        event = replace(event, waited_ms=self._waited_ms(event.message))
                 elif isinstance(event, WorkWaiting):
-                    self._timeouts.on_work(self._busy_since)
+                    self._timeouts.on_work(self._busy_since, self._machine.leader)
                 elif isinstance(event, BlockCommitted):
-                    self._timeouts.on_block(self._busy_since)
+                    self._timeouts.on_block(self._busy_since, self._machine.leader)
                 elif isinstance(event, PaceChanged) and event.timeouts != self._machine.timeouts:
                     self._timeouts = AdaptiveTimeouts(event.timeouts)
                 self.trace.append(_without_bodies(event))

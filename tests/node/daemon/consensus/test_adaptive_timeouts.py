@@ -28,10 +28,22 @@ from tests.node.daemon.consensus.test_driver import EPOCH, running
 def test_waits_follow_what_blocks_usually_take(blocks_took, extra):
     patience, now = AdaptiveTimeouts(LOCAL), 0.0
     for seconds in blocks_took:
-        patience.on_work(now := now + 30)
-        patience.on_block(now := now + seconds)
+        patience.on_work(now := now + 30, leader=0)
+        patience.on_block(now := now + seconds, leader=0)
     assert patience.compute_extra_seconds(now + MEMORY_SECONDS, 0) == extra
     assert patience.compute_extra_seconds(now + MEMORY_SECONDS + 1, 0) == 0
+
+
+@pytest.mark.parametrize(("heard", "extra"), [((1, 2), 0), ((0, 1, 2), 1.75)])
+def test_a_replaced_leader_lengthens_the_waits_only_if_it_was_alive(heard, extra):
+    patience, now = AdaptiveTimeouts(LOCAL), 0.0
+    for _ in range(5):
+        patience.on_work(now := now + 30, leader=0)
+        patience.on_work(now + 0.5, leader=1)
+        for sender in heard:
+            patience.on_message(sender)
+        patience.on_block(now := now + 1, leader=1)
+    assert patience.compute_extra_seconds(now, 0) == extra
 
 
 @pytest.mark.parametrize(

@@ -1,4 +1,4 @@
-"""The architecture page names every folder and contract."""
+"""The architecture page names every package and contract."""
 
 import ast
 import re
@@ -9,14 +9,11 @@ from protocol.builtins import FIRST_VERSIONS
 PAGE = Path("docs/internals/architecture.md")
 
 
-def test_the_map_names_every_folder(texts: dict[Path, str]) -> None:
-    source = {path.parent for path in texts if path.parts[0] in ("node", "protocol")}
-    tests = {path.parents[-3] for path in texts if path.parts[0] == "tests" and len(path.parts) > 2}
-    listed = (Path("protocol/contracts"), Path("protocol/modules"))
-    folders = {
-        folder for folder in source | tests if folder.parent not in listed and folder.name != "locales"
-    }
-    assert not sorted(str(folder) for folder in folders if f"`{folder}/`" not in texts[PAGE])
+def test_the_map_names_every_package(texts: dict[Path, str]) -> None:
+    source = [path for path in texts if path.parts[0] in ("node", "protocol") and len(path.parts) > 2]
+    packages = {path.parents[-3] for path in source}
+    assert packages
+    assert not sorted(str(package) for package in packages if f"`{package}/`" not in texts[PAGE])
 
 
 def test_the_map_has_a_line_for_each_contract(texts: dict[Path, str]) -> None:

@@ -2,6 +2,8 @@
 
 Every member saves, and every third has had a loan for a month. The gateway is asked as the screen asks it,
 and the times are elapsed time. After a start, the indicators need one walk of the loans.
+
+The goal for an opening is 2 s.
 """
 
 import asyncio

@@ -5,6 +5,8 @@
 Members and entries are written into the first state, not executed. The vault, the index and the gateway are
 the real ones. It needs 20 KB of disk and five inodes for each member. With fewer than 100,000 members, it
 also measures the index alone at that size, which is the only part of a call that grows with it.
+
+The goals for 100,000 members are 50 ms for a call and 150 MB.
 """
 
 import asyncio

@@ -1,4 +1,7 @@
-"""CPU time and memory of `coop bank read --json` for 10,000 and 100,000 entries in each format."""
+"""CPU time and memory of `coop bank read --json` for 10,000 and 100,000 entries in each format.
+
+The goals for 100,000 entries are 30 s and 500 MB.
+"""
 
 import json
 import os

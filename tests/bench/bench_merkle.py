@@ -1,6 +1,6 @@
 """Measure the state tree and the list roots: process CPU time, medians, and ratios to one SHA-256 of 64 B.
 
-Prints, decides nothing. Goals: docs/reference/performance.md. Run it from the root of the project:
+Prints, decides nothing. Run it from the root of the project:
 `python tests/bench/bench_merkle.py`.
 """
 

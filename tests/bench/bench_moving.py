@@ -3,6 +3,8 @@
 ./scripts/bench moving [MEMBERS [NODES ...]]
 
 Every fourth member has a loan with a guarantor and eleven open instalments: 25,000 of them fit one file.
+
+The goals for 100,000 members are 60 s for `check` and 15 minutes for `load`.
 """
 
 import json

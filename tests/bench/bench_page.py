@@ -1,4 +1,9 @@
-"""What members wait for on the page, in Chromium against three nodes on this machine: medians, in ms."""
+"""What members wait for on the page, in Chromium against three nodes on this machine: medians, in ms.
+
+The goals: a first download of 60 KB, 20 ms to sign (100 with a passkey), 20 ms to verify a receipt, and 100
+ms from an event to the screen. Slowed down, a receipt may take 100 ms, a first visit 1,500 and a later one
+750.
+"""
 
 import re
 import tempfile

@@ -5,6 +5,11 @@
 A payment in a list is a balance and a journal row. etcd writes them unchecked, 100 puts a transaction.
 PostgreSQL adds to 1,000 balances in one statement, and coopd executes signed lists of 1,024 on every node.
 Then come a burst of the largest lists on each engine, and the cost of a single daemon in signature checks.
+
+The goals on Raft: single transfers at 0.4 times etcd's rate, and lists at twice its rate and 0.6 times its
+CPU. A payment in a list may take 3.7 times the CPU of one in PostgreSQL's lists, and 0.14 times that of its
+single transfer. One daemon may spend 0.45 signature checks on it, 4.6 on a transfer and 6.5 on a savings
+deposit.
 """
 
 import sys

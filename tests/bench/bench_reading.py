@@ -1,4 +1,7 @@
-"""CPU time and memory of `coopd import check` for 100,000 members and 25,000 loans, as CSV and as xlsx."""
+"""CPU time and memory of `coopd import check` for 100,000 members and 25,000 loans, as CSV and as xlsx.
+
+The goals are 60 s and 1 GB.
+"""
 
 import os
 import subprocess

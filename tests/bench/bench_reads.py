@@ -4,6 +4,9 @@
 
 Each is measured three times: as usual, after the member was paid in six large transactions, and behind ten
 million newer journal rows of 100,000 other accounts. Those rows are written to the index, not executed.
+
+The goals: 150 for the home screen, 200 after large payments, and at most twice the usual cost for a statement
+behind the newer rows.
 """
 
 import asyncio

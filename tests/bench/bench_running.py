@@ -1,6 +1,10 @@
 """What operators and members meet on three nodes: rest, a warm start, one payment, far too many payments.
 
 ./scripts/bench running
+
+The goals: an idle process takes 1 % of a core (2 % with local timers) and 100 MB. A payment takes 3 s after a
+warm start and 50 ms on an idle chain, `coop pay` takes 0.6 s, and `coop me` 0.35 s of CPU. Overload keeps 90
+% of the best rate.
 """
 
 import resource

@@ -2,6 +2,8 @@
 
 Each pair of nodes has a link of its own, with TCP CUBIC. Bytes are those of the Ethernet frames that the
 measured node sends and receives until it has the height. It needs root.
+
+The goal for a payment is one round trip more than on perfect links with Raft, and two with BFT.
 """
 
 import argparse

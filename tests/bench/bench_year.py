@@ -8,6 +8,8 @@ made three times: by a node's worker, by `coopd year preview`, and by the third 
 began with a snapshot and fetches the rows. Memory is what a process and its children have beside the mapped
 store. The limits for 100,000 members: 5 minutes and 1 GB for a list, an hour for the payment, 500,000 gas a
 part.
+
+On a virtual clock, paying out may take 2.5 times as long as executing the parts once.
 """
 
 import json

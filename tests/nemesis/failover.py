@@ -5,7 +5,7 @@ A round takes the leader away and measures until a surviving node has a block on
 later term; `--bft` kills a proposer of four, and measures the longest wait between two blocks until the round
 that its absence costs is over. `--heal` cuts a follower off, mends the wire, and measures until the follower
 has all blocks but the newest. The nodes run with the timers of the profile `local`, on a network without
-delay. The goals (docs/reference/performance.md) are printed beside the figures.
+delay. The goals are printed beside the figures.
 """
 
 import argparse

@@ -2,7 +2,7 @@
 
 The bank (`bank.py`) pays without pause. `--check` lets the judge (`history.py`) look at everything
 afterwards; `--rss` reports the memory of every process that is its own (mapped pages of the database are the
-kernel's), and how fast it grew in the second half of the run. The goals are of docs/reference/performance.md.
+kernel's), and how fast it grew in the second half of the run.
 """
 
 import argparse

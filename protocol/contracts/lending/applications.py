@@ -46,12 +46,13 @@ from protocol.contracts.lending.records import (
     put_origin,
     put_state,
 )
+from protocol.contracts.lending.rules import LendingRules
 from protocol.contracts.lending.terms import check_rate, compute_fee, compute_terms_hash, make_rows_for_gas
 from protocol.contracts.lending.top_ups import check_replaceable, check_top_up, pay_off_replaced, put_top_up
 from protocol.contracts.members.records import get_by_account, get_member
 from protocol.contracts.members.status import bind
 from protocol.contracts.savings import records as savings
-from protocol.contracts.savings.exits import compute_budget
+from protocol.contracts.savings.exits import compute_budget, compute_lendable, get_queue
 from protocol.contracts.security import api as security
 from protocol.contracts.security.replaced_loans import Replaced
 from protocol.money import check_amount
@@ -243,9 +244,14 @@ def accept(
 
 
 def _check_funds(ctx: Context, product: Product, amount: int) -> None:
-    if any(True for _ in savings.EXITS.scan(ctx.view, product.asset)):
+    view, waiting = ctx.view, 0
+    if LendingRules.of(ctx).lends_beyond_queue:
+        waiting = get_queue(view, product.asset).total
+        if waiting and amount > (lendable := compute_lendable(view, product.asset, waiting)):
+            fail(LendingError.NO_FUNDS, "lending.exit_queue", lendable, amount)
+    elif any(True for _ in savings.EXITS.scan(view, product.asset)):
         fail(LendingError.NO_FUNDS, "lending.exit_queue", 0, 1)
-    budget = compute_budget(ctx.view, product.asset, product.reserve_bp)
+    budget = max(0, compute_budget(view, product.asset, product.reserve_bp) - waiting)
     if amount > budget:
         fail(LendingError.NO_FUNDS, "lending.liquid", budget, amount)
 

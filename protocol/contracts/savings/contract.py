@@ -20,6 +20,8 @@ from protocol.contracts.savings.records import (
     OWN_RATES,
     PRODUCTS,
     PRODUCTS_3,
+    QUEUES,
+    RAISED_EXITS,
     RATE_HISTORY,
     TOTALS,
 )
@@ -42,7 +44,7 @@ CONTRACT: Final = Contract(
         methods.give_notice,
         methods.end_term,
         methods.close,
-        exits.queue_exit,
+        methods.queue_exit,
         methods.run_day,
         methods.credit_some,
     ),
@@ -80,5 +82,6 @@ VERSION_3: Final = replace(
 VERSION_4: Final = replace(
     VERSION_3,
     version=4,
-    tables=(*VERSION_3.tables, history.DAYS, history.YEAR_FRACTIONS),
+    tables=(*VERSION_3.tables, history.DAYS, history.YEAR_FRACTIONS, QUEUES, RAISED_EXITS),
+    methods=(*VERSION_3.methods, exits.pay_queue),
 )

@@ -1,56 +1,63 @@
 """The exit queue: what happens when more is asked for than is liquid.
 
 Liquid is what custodians and cashiers hold beyond what members have free; a product asks that it be a part
-of all savings. Below that, or while others wait, a member gets a small amount a day, and the rest of what he
-asks waits. Whatever becomes liquid is paid by the day, in equal parts of what was asked: who comes first has
-no advantage, so nobody has to run.
+of all savings. What is liquid beyond that belongs first to those who wait. If the rest does not cover a
+withdrawal, the member gets a small amount a day and can queue the remainder. Once a day, a round pays every
+request the same fraction, so coming first gains nothing.
 
 *Source*: docs/internals/ledger.md#savings, #d12.
 """
 
 from functools import partial
+from itertools import islice
 from typing import Annotated, Final
 
-from protocol.contracts import deferrals
+from protocol.contracts import deferrals, sched
 from protocol.contracts.ledger.accounts import account_key, open_account
 from protocol.contracts.ledger.books import find_balance as find_class
 from protocol.contracts.ledger.books import list_balances
 from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.ledger.legs import leg
-from protocol.contracts.members.records import get_by_account, get_member
+from protocol.contracts.members.records import get_member
 from protocol.contracts.savings.errors import DepositsError, SavingsError
 from protocol.contracts.savings.interest import change_balance, settle
 from protocol.contracts.savings.records import (
     EXITS,
     FREE_USED,
     ID,
+    PRODUCTS,
+    QUEUES,
+    RAISED_EXITS,
     Account,
     AccountId,
     Exit,
     FreeUsed,
     Product,
     ProductKind,
+    Queue,
     find_balance,
     get_product,
     get_savings,
+    get_total,
     ledger_key,
     put_savings,
 )
 from protocol.contracts.savings.rules import SavingsRules
 from protocol.elections.decision import WHOLE_BP
 from protocol.errors import Code
-from protocol.types import Address
 from protocol.vm.context import Context, fail
-from protocol.vm.contract import Owner
+from protocol.vm.contract import System
 from protocol.vm.declare import method
 from protocol.vm.events import EventRecord, event
 from protocol.vm.records import replace
-from protocol.vm.values import Amount
+from protocol.vm.values import Amount, AssetId
 from protocol.vm.view import View
 
-EXITS_PER_DAY_MAX: Final = 100
+EXITS_PER_RUN_MAX: Final = 100
 EXITS_GAS: Final = 600_000
-"""No more are paid in a day once so many were, or so much was used."""
+"""A run pays no more requests once it has paid so many, or used so much; the next block continues."""
+EXITS_PER_DAY_MAX: Final = 100
+"""Before version 4, the rest waits for another day."""
 EXIT_GAS_MAX: Final = 200_000
 """Most that one payment from the queue may use, so that a run that has begun with it ends within its gas."""
 
@@ -73,6 +80,33 @@ def compute_budget(view: View, asset: int, reserve_bp: int) -> int:
     return max(0, (WHOLE_BP * liquid - reserve_bp * saved) // (WHOLE_BP - reserve_bp))
 
 
+def get_queue(view: View, asset: int) -> Queue:
+    """Return the queue of a currency. One that version 4 has not changed yet is added up."""
+    stored = QUEUES.get(view, QUEUES.key(asset))
+    return stored or Queue(sum([row.amount for _, row in EXITS.scan(view, asset)]))
+
+
+def _find_queue_reserve(view: View, asset: int) -> int:
+    """Return the reserve above which the queue is paid: the lowest of the products in which members save."""
+    products = [(PRODUCTS.parts(key)[0], row) for key, row in PRODUCTS.scan(view) if row.asset == asset]
+    return min([row.reserve_bp for number, row in products if get_total(view, number).job], default=0)
+
+
+def compute_lendable(view: View, asset: int, waiting: int) -> int:
+    """Compute the largest loan after which the queue's total can still be paid in full.
+
+    A loan takes more of the budget than a withdrawal does, because it leaves the savings as they are.
+    """
+    reserve_bp = _find_queue_reserve(view, asset)
+    return max(0, compute_budget(view, asset, reserve_bp) - waiting) * (WHOLE_BP - reserve_bp) // WHOLE_BP
+
+
+def is_covered(view: View, product: Product, amount: int) -> bool:
+    """Return whether enough is liquid for an amount and for the whole queue."""
+    waiting = get_queue(view, product.asset).total
+    return waiting + amount <= compute_budget(view, product.asset, product.reserve_bp)
+
+
 def check_liquid(ctx: Context, member: int, product: Product, amount: int) -> None:
     """Check that an amount may leave a member's savings now.
 
@@ -87,11 +121,15 @@ def check_liquid(ctx: Context, member: int, product: Product, amount: int) -> No
 def claim_liquidity(ctx: Context, member: int, product: Product, amount: int) -> int | None:
     """Let an amount leave a member's savings now and return None, or else return what may leave today."""
     view, today = ctx.view, ctx.environment.day
-    is_waited = any(True for _ in EXITS.scan(view, product.asset))
-    if not product.reserve_bp or (
-        not is_waited and amount <= compute_budget(view, product.asset, product.reserve_bp)
-    ):
-        return None
+    if SavingsRules.of(ctx).reserves_queue:
+        if not product.reserve_bp or is_covered(view, product, amount):
+            return None
+    else:
+        is_waited = any(True for _ in EXITS.scan(view, product.asset))
+        if not product.reserve_bp or (
+            not is_waited and amount <= compute_budget(view, product.asset, product.reserve_bp)
+        ):
+            return None
     key = FREE_USED.key(product.asset, member)
     row = FREE_USED.get(view, key)
     used = row.amount if row is not None and row.day == today else 0
@@ -113,17 +151,30 @@ def count_waiting(view: View, asset: int, number: int) -> int:
     return 0 if row is None else row.amount
 
 
-def limit_waiting(ctx: Context, asset: int, number: int, most: int) -> None:
-    """Shorten what of an account waits in the queue, because set-off leaves no more than so much."""
+def set_waiting(ctx: Context, asset: int, number: int, amount: int) -> None:
+    """Set what of an account waits in the queue. Nothing else writes the queue, so its total stays true."""
     view, key = ctx.view, EXITS.key(asset, number)
-    if count_waiting(view, asset, number) <= most:
-        return
-    if most:
-        EXITS.put(view, key, Exit(most))
+    if SavingsRules.of(ctx).reserves_queue:
+        queue, before = get_queue(view, asset), count_waiting(view, asset, number)
+        QUEUES.put(view, QUEUES.key(asset), replace(queue, total=queue.total - before + amount))
+        if queue.asked and number > queue.after:
+            raised = RAISED_EXITS.key(asset, number)
+            if not amount:
+                RAISED_EXITS.delete(view, raised)
+            elif amount > before and RAISED_EXITS.get(view, raised) is None:
+                RAISED_EXITS.put(view, raised, Exit(before))
+    if amount:
+        EXITS.put(view, key, Exit(amount))
     else:
         EXITS.delete(view, key)
         deferrals.WITHDRAWAL.forget(view, asset, number)
-    ctx.emit(Waits(number, most))
+
+
+def limit_waiting(ctx: Context, asset: int, number: int, most: int) -> None:
+    """Shorten what of an account waits in the queue, because set-off leaves no more than so much."""
+    if count_waiting(ctx.view, asset, number) > most:
+        set_waiting(ctx, asset, number, most)
+        ctx.emit(Waits(number, most))
 
 
 def use_notice(ctx: Context, account: Account, product: Product, amount: int) -> Account:
@@ -139,42 +190,52 @@ def use_notice(ctx: Context, account: Account, product: Product, amount: int) ->
     return replace(account, notice=account.notice - amount)
 
 
-@method(ID, 9, Owner("from"), gas=60, pause_seconds_max=0, zh="把{account}排队等待取出的金额定为{amount}")
-def queue_exit(
-    ctx: Context, from_: Address, account: AccountId, amount: Annotated[Amount, "0: wait no more"]
-) -> Amount:
-    """Queue a withdrawal until there is enough liquidity; returns the amount queued."""
-    view = ctx.view
-    saved = get_savings(view, account)
-    product = get_product(view, saved.product)
-    member, _ = get_by_account(view, from_)
-    if saved.member != member:
-        fail(SavingsError.NO_ACCOUNT, "savings.account_of_member", None, account)
-    check_not_deposits(product)
-    if product.kind == ProductKind.FOR_A_TERM and ctx.environment.day < saved.matures:
-        fail(SavingsError.KIND, "savings.term", saved.matures, ctx.environment.day)
-    free = find_balance(view, account, product) - saved.locked
-    if amount > free:
-        fail(SavingsError.NOT_FREE, "savings.free", free, amount)
-    put_savings(view, account, use_notice(ctx, saved, product, amount))
-    key = EXITS.key(product.asset, account)
-    if amount:
-        EXITS.put(view, key, Exit(amount))
-    elif EXITS.get(view, key) is None:
-        fail(SavingsError.QUEUED, "savings.queue", None, account)
-    else:
-        EXITS.delete(view, key)
-        deferrals.WITHDRAWAL.forget(view, product.asset, account)
-    ctx.emit(Waits(account, amount))
-    return amount
-
-
 def pay_exits(ctx: Context, product: Product) -> None:
-    """Pay who waits, each the same part of what he asked.
+    """Begin the day's round in the currency of a product, unless another product has begun it."""
+    view, asset, today = ctx.view, product.asset, ctx.environment.day
+    if not SavingsRules.of(ctx).reserves_queue:
+        return _pay_in_turns(ctx, product)
+    queue = get_queue(view, asset)
+    if not queue.total or queue.asked or queue.day == today:
+        return None
+    if budget := min(queue.total, compute_budget(view, asset, _find_queue_reserve(view, asset))):
+        QUEUES.put(view, QUEUES.key(asset), Queue(queue.total, today, queue.total, budget))
+        pay_queue(ctx, asset)
+        if ctx.environment.job is not None:
+            # The interest may need a job too. These jobs do not multiply, since a day has one round.
+            ctx.environment.job.has_scheduled = False
+    return None
 
-    Rules: 1. when more wait than one day pays, they take turns. 2. whom it cannot be paid to, as when his
-        balance is frozen, waits on and holds up nobody.
+
+@method(ID, 16, System("sched:savings"), gas=200, zh="继续支付排队的{asset}取款")
+def pay_queue(ctx: Context, asset: AssetId) -> bool:
+    """Continue the day's round of the withdrawal queue, run by the chain; returns whether it has ended.
+
+    Rules: 1. a request counts with no more than it had when the round began. 2. one that cannot be paid, as
+        when the current account is frozen, keeps waiting while the others are paid.
     """
+    view, gas_end, queue = ctx.view, ctx.view.gas_used + EXITS_GAS, get_queue(ctx.view, asset)
+    if not queue.asked:
+        return True
+    rows = EXITS.scan(view, asset, start=EXITS.key(asset, queue.after) + b"\x00")
+    for done, (key, row) in enumerate(list(islice(rows, EXITS_PER_RUN_MAX + 1))):
+        if done == EXITS_PER_RUN_MAX or view.gas_used >= gas_end:
+            sched.schedule_continuation(ctx, ((), (pay_queue.instruction(asset),)))
+            return False
+        number, counted = EXITS.parts(key)[1], row.amount
+        if (raised := RAISED_EXITS.get(view, RAISED_EXITS.key(asset, number))) is not None:
+            RAISED_EXITS.delete(view, RAISED_EXITS.key(asset, number))
+            counted = min(counted, raised.amount)
+        QUEUES.put(view, QUEUES.key(asset), replace(get_queue(view, asset), after=number))
+        if part := counted * queue.budget // queue.asked:
+            step = (EXIT_GAS_MAX, partial(_pay, ctx, number, row.amount, part))
+            deferrals.WITHDRAWAL.process(ctx, asset, number, step, expected=(Code.FROZEN,))
+    QUEUES.put(view, QUEUES.key(asset), Queue(get_queue(view, asset).total, queue.day))
+    return True
+
+
+def _pay_in_turns(ctx: Context, product: Product) -> None:
+    """Pay as the versions before 4 do: when more wait than one run pays, they take turns by the day."""
     view, asset = ctx.view, product.asset
     waiting: list[tuple[int, int]] = []
     for key, row in EXITS.scan(view, asset):
@@ -206,9 +267,5 @@ def _pay(ctx: Context, number: int, asked: int, amount: int) -> None:
     target = account_key(get_member(view, account.member).account, Chart.FREE_BALANCE, product.asset)
     open_account(view, target)
     leg(ctx, ledger_key(number, product), target, amount, PostingCode.SAVINGS_OUT_QUEUED)
-    key = EXITS.key(product.asset, number)
-    if amount < asked:
-        EXITS.put(view, key, Exit(asked - amount))
-    else:
-        EXITS.delete(view, key)
+    set_waiting(ctx, product.asset, number, asked - amount)
     ctx.emit(Waits(number, asked - amount))

@@ -1,14 +1,11 @@
 """Paying out the savings of a member who leaves, for `settlement`, which has checked status and notice."""
 
-from protocol.contracts import deferrals
 from protocol.contracts.members.records import get_member
-from protocol.contracts.savings.exits import Waits, claim_liquidity
+from protocol.contracts.savings.exits import Waits, claim_liquidity, count_waiting, set_waiting
 from protocol.contracts.savings.interest import credit, settle
 from protocol.contracts.savings.methods import end_account, pay_out
 from protocol.contracts.savings.records import (
-    EXITS,
     ID,
-    Exit,
     find_balance,
     get_product,
     get_savings,
@@ -25,10 +22,8 @@ def prepare(ctx: Context, number: int) -> int:
     account = settle(inside, number, account, product)
     put_savings(view, number, account)
     credit(inside, number, account, product)
-    key = EXITS.key(product.asset, number)
-    if EXITS.get(view, key) is not None:
-        EXITS.delete(view, key)
-        deferrals.WITHDRAWAL.forget(view, product.asset, number)
+    if count_waiting(view, product.asset, number):
+        set_waiting(ctx, product.asset, number, 0)
     return find_balance(view, number, product)
 
 
@@ -58,7 +53,7 @@ def pay_rest(ctx: Context, number: int) -> tuple[int, int]:
     product = get_product(view, account.product)
     free = find_balance(view, number, product) - account.locked
     if free and claim_liquidity(inside, account.member, product, free) is not None:
-        EXITS.put(view, EXITS.key(product.asset, number), Exit(free))
+        set_waiting(ctx, product.asset, number, free)
         inside.emit(Waits(number, free))
         return account.locked, free
     draw(ctx, number, free)

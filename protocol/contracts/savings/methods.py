@@ -23,13 +23,18 @@ from protocol.contracts.members.records import (
 )
 from protocol.contracts.members.status import bind, unbind
 from protocol.contracts.periods import Unit
+from protocol.contracts.registry.pauses import paused_until
 from protocol.contracts.registry.records import DECIDERS
 from protocol.contracts.savings.errors import SavingsError
 from protocol.contracts.savings.exits import (
+    Waits,
     check_liquid,
     check_not_deposits,
     count_waiting,
+    is_covered,
+    limit_waiting,
     pay_exits,
+    set_waiting,
     use_notice,
 )
 from protocol.contracts.savings.interest import change_balance, credit, find_posting, settle, settle_total
@@ -258,8 +263,8 @@ def withdraw(ctx: Context, from_: Address, account: AccountId, amount: Positive)
     """Withdraw money from a savings account; returns the balance.
 
     Rules: 1. what is locked or waits in the queue stays. 2. the minimum stays, unless all is taken. 3. with
-        notice only what notice was given for, from its day on. 4. when too little is liquid, or others wait,
-        only what is always free in a day.
+        notice only what notice was given for, from its day on. 4. when too little is liquid for it and for
+        the queue, only what is always free in a day.
     """
     view = ctx.view
     saved, product = _find(ctx, from_, account)
@@ -344,6 +349,48 @@ def close(ctx: Context, from_: Address, account: AccountId) -> Amount:
     return balance
 
 
+@method(ID, 9, Owner("from"), gas=60, pause_seconds_max=0, zh="把{account}排队等待取出的金额定为{amount}")
+def queue_exit(
+    ctx: Context, from_: Address, account: AccountId, amount: Annotated[Amount, "0: wait no more"]
+) -> Amount:
+    """Queue a withdrawal until there is enough liquidity; returns the amount queued.
+
+    *Rule*: from version 4 on, it is paid at once if enough is liquid for it and for the rest of the queue.
+    """
+    view = ctx.view
+    saved = get_savings(view, account)
+    product = get_product(view, saved.product)
+    member, _ = get_by_account(view, from_)
+    if saved.member != member:
+        fail(SavingsError.NO_ACCOUNT, "savings.account_of_member", None, account)
+    check_not_deposits(product)
+    if product.kind == ProductKind.FOR_A_TERM and ctx.environment.day < saved.matures:
+        fail(SavingsError.KIND, "savings.term", saved.matures, ctx.environment.day)
+    balance = find_balance(view, account, product)
+    if amount > balance - saved.locked:
+        fail(SavingsError.NOT_FREE, "savings.free", balance - saved.locked, amount)
+    saved = use_notice(ctx, saved, product, amount)
+    put_savings(view, account, saved)
+    if not amount and not count_waiting(view, product.asset, account):
+        fail(SavingsError.QUEUED, "savings.queue", None, account)
+    if amount and SavingsRules.of(ctx).reserves_queue:
+        _check_minimum(product, balance - amount)
+        waiting = count_waiting(view, product.asset, account)
+        if is_covered(view, product, amount - waiting) and not _is_paused(ctx, product):
+            limit_waiting(ctx, product.asset, account, 0)
+            pay_out(ctx, account, settle(ctx, account, saved, product), product, from_, amount)
+            return 0
+    set_waiting(ctx, product.asset, account, amount)
+    ctx.emit(Waits(account, amount))
+    return amount
+
+
+def _is_paused(ctx: Context, product: Product) -> bool:
+    """Return whether the ordinary way to withdraw from a product is paused."""
+    ordinary = end_term if product.kind == ProductKind.FOR_A_TERM else withdraw
+    return ctx.environment.time < paused_until(ctx.view, ID, ordinary.id)
+
+
 def end_account(ctx: Context, number: int) -> None:
     """Forget an account that is empty, with the part of a unit that it has earned."""
     account = get_savings(ctx.view, number)
@@ -387,7 +434,10 @@ def _check_free(
     free = balance - account.locked - waiting
     if amount > free:
         fail(SavingsError.NOT_FREE, "savings.free", max(free, 0), amount)
-    left = balance - amount
+    _check_minimum(product, balance - amount)
+
+
+def _check_minimum(product: Product, left: int) -> None:
     if 0 < left < product.minimum:
         fail(SavingsError.BELOW_MINIMUM, "savings.minimum", product.minimum, left)
 

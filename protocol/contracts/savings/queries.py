@@ -3,7 +3,7 @@
 from typing import Annotated
 
 from protocol.contracts.members.records import MemberId
-from protocol.contracts.savings.exits import compute_budget, count_waiting
+from protocol.contracts.savings.exits import compute_budget, count_waiting, get_queue
 from protocol.contracts.savings.interest import compute_more
 from protocol.contracts.savings.rates import compute_difference, find_fixed
 from protocol.contracts.savings.records import (
@@ -11,7 +11,6 @@ from protocol.contracts.savings.records import (
     ACCOUNTS_MAX,
     BY_MEMBER,
     DAY_LAST,
-    EXITS,
     ID,
     PRODUCTS,
     RATE_HISTORY,
@@ -129,5 +128,5 @@ def query_total(ctx: QueryContext, product: ProductId) -> Total | None:
 def query_liquidity(ctx: QueryContext, product: ProductId) -> Liquidity:
     """Return how much can be withdrawn from savings, and how much is queued."""
     terms = get_product(ctx.view, product)
-    waiting = sum([row.amount for _, row in EXITS.scan(ctx.view, terms.asset)])
+    waiting = get_queue(ctx.view, terms.asset).total
     return Liquidity(compute_budget(ctx.view, terms.asset, terms.reserve_bp), waiting)

@@ -181,6 +181,27 @@ class Exit(Record):
 EXITS: Final = Table(ID, 7, "exit", (uint_key("asset", 32), uint_key("account", 32)), Exit)
 
 
+class Queue(Record):
+    """The total of each withdrawal queue, and the round in which it is paid once a day."""
+
+    total: Amount
+    day: Annotated[Uint32, "on which the newest round began"] = 0
+    asked: Annotated[Amount, "the total when the round began; 0: it has ended"] = 0
+    budget: Annotated[Amount, "that the round divides"] = 0
+    after: Annotated[Uint32, "the last account that has had its turn"] = 0
+
+
+QUEUES: Final = Table(ID, 112, "queue", (uint_key("asset", 32),), Queue)
+RAISED_EXITS: Final = Table(
+    ID,
+    113,
+    "raised_exit",
+    (uint_key("asset", 32), uint_key("account", 32)),
+    Exit,
+    doc="What counts in the running round of a request that was made or raised after the round began.",
+)
+
+
 class FreeUsed(Record):
     """What a member has withdrawn on a day although liquidity was short."""
 

@@ -44,5 +44,11 @@ class SavingsRules(RuleSet, contract=30):
         "A deposit earns interest from its value date, even if it is posted later.",
         "A reversed deposit loses its interest, even if that has been credited.",
     )
+    reserves_queue = since(
+        4,
+        "A withdrawal waits only if there is too little liquidity for it and for those who already wait.",
+        "Each night, everybody in the withdrawal queue gets the same fraction, however many wait.",
+        "A queued withdrawal must leave the minimum balance, or take everything.",
+    )
 
     TRANSITIONS = ((2, "Existing deposits keep the rate that they have when this change takes effect."),)

@@ -17,7 +17,7 @@ from protocol.vm.records import replace
 from protocol.vm.view import View
 from tests.bench.gas_cases import Case, keep_gas_case
 from tests.planted_faults import Planted
-from tests.protocol.calls import as_vote, ledger, savings, shares
+from tests.protocol.calls import as_vote, ledger, registry, savings, shares
 from tests.protocol.contracts.coop_world import DAY, check_books
 from tests.protocol.contracts.lending_world import Lender, check_lending
 from tests.protocol.contracts.savings_world import Bank
@@ -189,6 +189,7 @@ def test_interest_is_credited_in_batches_without_a_pause(monkeypatch):
 @pytest.mark.parametrize("is_cancelled", [False, True])
 def test_a_queued_withdrawal_is_deferred_until_it_is_paid_or_cancelled(monkeypatch, is_cancelled):
     bank, (first, second, _) = open_three_accounts()
+    bank.gov(registry.pause(*savings.withdraw.key, DAY))  # Otherwise it would be paid at once.
     for who, account in ((ALICE, first), (BOB, second)):
         bank.do(who, savings.queue_exit(who, account, 100_000))
     plant(monkeypatch, exits, "_pay", first, break_invariant)
@@ -206,6 +207,7 @@ def test_a_queued_withdrawal_is_deferred_until_it_is_paid_or_cancelled(monkeypat
 
 def test_a_withdrawal_that_waits_for_a_frozen_account_is_not_reported():
     bank, (first, _, _) = open_three_accounts()
+    bank.gov(registry.pause(*savings.withdraw.key, DAY))
     bank.do(ALICE, savings.queue_exit(ALICE, first, 100_000))
     bank.gov(ledger.freeze((0, ALICE.address, Chart.FREE_BALANCE, COOP, 0), FROZEN_IN))
     pass_night(bank)

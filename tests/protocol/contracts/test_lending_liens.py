@@ -163,7 +163,7 @@ def test_the_daily_run_that_sets_off_does_not_become_readable_for_the_borrower(c
     assert not any(coop.lin.address in touched for touched in done.job_touched)
 
 
-def test_set_off_takes_a_term_deposit_and_a_queued_withdrawal_before_the_guarantee():
+def test_set_off_takes_a_term_deposit_and_a_queued_withdrawal_before_the_guarantee(monkeypatch):
     coop = found()
     lin, bo = coop.lin, coop.bo
     save(
@@ -175,7 +175,8 @@ def test_set_off_takes_a_term_deposit_and_a_queued_withdrawal_before_the_guarant
     book, loan = save(coop, lin, 8_000), borrow(coop, lin, bo)
     keep_only(coop, lin, 5_000)
     wait_until_late(coop, loan, 29)
-    coop.do(lin, c("savings.queue_exit", lin, book, 8_000))
+    monkeypatch.setattr("protocol.contracts.savings.methods.is_covered", lambda *_: False)
+    assert coop.do(lin, c("savings.queue_exit", lin, book, 8_000)) == 8_000
     coop.wait(DAY)
     paid = sum(entry.amount for entry in coop.ask("lending", "events", loan, 0))
     assert (balance(coop, lin).posted, saved(coop, lin), saved(coop, bo)) == (0, 0, LOAN - (paid - 21_000))

@@ -16,15 +16,15 @@ from protocol.contracts.savings.records import ProductKind
 from protocol.errors import CallFailed
 from protocol.vm.records import replace
 from protocol.vm.view import View
-from tests.protocol.calls import ledger, savings
+from tests.protocol.calls import ledger, registry, savings
 from tests.protocol.contracts.coop_world import DAY, check_books
 from tests.protocol.contracts.savings_world import Bank
-from tests.protocol.ledger_world import ALICE, BOB, CAROL, COOP, TILL, Person
+from tests.protocol.ledger_world import ALICE, BOB, CAROL, COOP, CURRENT, TILL, Person
 
 
-def short_bank() -> tuple[Bank, dict[Person, int]]:
+def short_bank(versions=CURRENT) -> tuple[Bank, dict[Person, int]]:
     """A bank whose members have saved all and whose cash is mostly out."""
-    bank = Bank(money=1_000, reserve_bp=2_000, daily_free=50)
+    bank = Bank(money=1_000, versions=versions, reserve_bp=2_000, daily_free=50)
     accounts = {who: bank.open(who, 1_000) for who in (ALICE, BOB, CAROL)}
     # Two thirds of the cash leave as an expense: what is liquid falls to about a third of savings.
     out: Value = ((0, TILL.address, 5020, COOP, 0), None)
@@ -133,9 +133,9 @@ def test_who_needs_more_gas_than_one_payment_may_use_waits_on(monkeypatch: pytes
     assert 0 < needed < most and is_paid(needed) and not is_paid(needed - 1)
 
 
-def test_when_more_wait_than_a_day_pays_they_take_turns(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_in_version_3_when_more_wait_than_a_day_pays_they_take_turns(monkeypatch) -> None:
     monkeypatch.setattr(exits, "EXITS_PER_DAY_MAX", 1)
-    bank, accounts = short_bank()
+    bank, accounts = short_bank(CURRENT | {"savings": 3})
     for who in (ALICE, BOB):
         bank.do(who, savings.queue_exit(who, accounts[who], amount=300))
     before = {who: bank.free(who) for who in (ALICE, BOB)}
@@ -154,7 +154,9 @@ def test_a_term_deposit_whose_end_has_come_waits_like_others() -> None:
     bank.run(seconds=8 * DAY)
     assert bank.code(ALICE, savings.queue_exit(ALICE, account, amount=400)) == SavingsError.KIND
     bank.run(seconds=2 * DAY)
+    bank.gov(registry.pause(*savings.end_term.key, 10))
     bank.do(ALICE, savings.queue_exit(ALICE, account, amount=400))
+    bank.run(seconds=10)
     assert bank.code(ALICE, savings.end_term(ALICE, account)) == SavingsError.NOT_FREE
     before = bank.free(ALICE)
     bank.run(seconds=DAY)

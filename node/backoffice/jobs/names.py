@@ -10,6 +10,7 @@ from node.client.instructions import list_calls
 from node.common.i18n.message import Message, _
 from node.common.journal.memo_text import format_line
 from protocol.contracts import deferrals, sched
+from protocol.contracts.assets.records import get_asset
 from protocol.contracts.lending import product_records as lending
 from protocol.contracts.parked import Hook, Item
 from protocol.contracts.savings import records as savings
@@ -33,6 +34,14 @@ _BY_NAME: Final[dict[str, tuple[Message, Callable[[View, int], str]]]] = {
     "shares.redeem_daily": (
         _("daily redemption of {name}"),
         lambda view, number: get_class(view, number).name,
+    ),
+    "shares.redeem_rest": (
+        _("daily redemption of {name}"),
+        lambda view, number: get_class(view, number).name,
+    ),
+    "savings.pay_queue": (
+        _("payment of the withdrawal queue in {name}"),
+        lambda view, number: get_asset(view, number).symbol,
     ),
 }
 """Jobs whose first argument is the number of something that has a name."""

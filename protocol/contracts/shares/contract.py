@@ -95,5 +95,6 @@ VERSION_3: Final = replace(
 VERSION_4: Final = replace(
     VERSION_3,
     version=4,
+    methods=(*VERSION_3.methods, queue.redeem_rest),
     events=(*VERSION_3.events, reversals.PurchaseReversed.TYPE),
 )

@@ -67,7 +67,7 @@ from protocol.vm.values import Amount, AssetId, Uint48
 from protocol.vm.view import View
 
 DAILY_ITEMS: Final = 50
-"""Requests that one day's run looks at."""
+"""Requests that one run looks at. From version 4 on, the next block continues with the rest."""
 
 
 DAILY_GAS: Final = 800_000
@@ -203,16 +203,39 @@ def redeem(
 @method(ID, 13, System("sched:shares"), gas=100, zh="办理今天的退股（{class}）")
 def redeem_daily(ctx: Context, class_: ClassId) -> Amount:
     """Pay queued requests once a day, as far as the limits allow; returns the shares redeemed."""
-    view = ctx.view
-    QUEUE_JOBS.delete(view, QUEUE_JOBS.key(class_))
+    if SharesRules.of(ctx).continues_at_once:
+        return redeem_rest(ctx, class_, 0)
+    QUEUE_JOBS.delete(ctx.view, QUEUE_JOBS.key(class_))
     if SharesRules.of(ctx).defers_failures:
-        total = _redeem_each(ctx, class_)
+        total, _ = _redeem_each(ctx, class_, _list_payable(ctx, class_, DAILY_ITEMS))
     else:
         total, _ = _redeem_waiting(ctx, class_, DAILY_ITEMS)
-    for _ in REQUESTS.scan(view, class_):
-        _run_tomorrow(ctx, class_)
-        break
+    _end_day(ctx, class_)
     return total
+
+
+@method(ID, 24, System("sched:shares"), gas=100, zh="继续办理今天的退股（{class}），从{after}号申请之后开始")
+def redeem_rest(
+    ctx: Context, class_: ClassId, after: Annotated[Uint48, "number of the last request that was looked at"]
+) -> Amount:
+    """Continue the day's payment of queued requests, run by the chain; returns the shares redeemed."""
+    view, job_key = ctx.view, QUEUE_JOBS.key(class_)
+    QUEUE_JOBS.delete(view, job_key)
+    rows = list(islice(REQUESTS.scan(view, class_, start=REQUESTS.key(class_, after + 1)), DAILY_ITEMS + 1))
+    payable = [(key, row) for key, row in rows[:DAILY_ITEMS] if not _is_leaving_with_loan(ctx, row.member)]
+    total, done = _redeem_each(ctx, class_, payable)
+    left = [] if done is None else [*payable[done:], *rows[DAILY_ITEMS:]]
+    if left:
+        rest = redeem_rest.instruction(class_, REQUESTS.parts(left[0][0])[1] - 1)
+        QUEUE_JOBS.put(view, job_key, QueueJob(sched.schedule_continuation(ctx, ((), (rest,)))))
+    else:
+        _end_day(ctx, class_)
+    return total
+
+
+def _end_day(ctx: Context, number: int) -> None:
+    if any(True for _ in REQUESTS.scan(ctx.view, number)):
+        _run_tomorrow(ctx, number)
 
 
 def _run_tomorrow(ctx: Context, number: int) -> None:
@@ -237,23 +260,26 @@ def _redeem_waiting(ctx: Context, number: int, items: int) -> tuple[int, tuple[i
     return total, limit
 
 
-def _redeem_each(ctx: Context, number: int) -> int:
-    """Pay requests in their order until a limit stops one. One that fails is deferred and keeps its place."""
+def _redeem_each(ctx: Context, number: int, rows: list[tuple[bytes, Request]]) -> tuple[int, int | None]:
+    """Pay requests in their order. One that fails is deferred and keeps its place.
+
+    Returns: the shares redeemed, and how many requests the gas allowed, or None if a limit has stopped one.
+    """
     view, begun, total = ctx.view, ctx.view.gas_used, 0
     paid: dict[bytes, int] = {}
 
     def pay(key: bytes, row: Request) -> None:
         paid[key], _, _ = _redeem_some(ctx, number, key, row)
 
-    for key, row in _list_payable(ctx, number, DAILY_ITEMS):
+    for done, (key, row) in enumerate(rows):
         if view.gas_used - begun >= DAILY_GAS:
-            break
+            return total, done
         step = (REQUEST_GAS_MAX, partial(pay, key, row))
         if deferrals.REDEMPTION.process(ctx, number, REQUESTS.parts(key)[1], step) is None:
             total += paid[key]
             if paid[key] < row.shares:
-                break
-    return total
+                return total, None
+    return total, len(rows)
 
 
 def _delete_request(view: View, key: bytes) -> None:

@@ -25,5 +25,10 @@ class SharesRules(RuleSet, contract=23):
     reversals = since(4, "The reversal of a payment cancels the shares that it bought.")
 
     waits_for_loans = since(4, "The shares of a member who leaves are not redeemed while a loan is running.")
+    continues_at_once = since(
+        4,
+        "Each day, redemptions are paid as far as the cap and solvency allow, however many wait.",
+        method="redeem_rest",
+    )
 
     TRANSITIONS = ((2, "Both changes also apply to pending requests."),)

@@ -1,13 +1,10 @@
 """The reconciliation with which a statement batch ends. It counts as the custodian's attestation."""
 
-from itertools import islice
-from typing import Final
-
 from protocol.contracts.assets.bank_accounts import compute_books_on
 from protocol.contracts.assets.custody import Attestation, record_attestation
 from protocol.contracts.bank.events import Reconciled
 from protocol.contracts.bank.payout_records import sum_under_way
-from protocol.contracts.bank.payroll_records import SCHEDULES, UNPAID, WAITING, get_schedule
+from protocol.contracts.bank.payroll_records import SCHEDULES, WAITING
 from protocol.contracts.bank.records import (
     ITEMS,
     OPEN_ITEMS,
@@ -18,7 +15,6 @@ from protocol.contracts.bank.records import (
     Statement,
     TargetKind,
     Waiting,
-    get_item,
     get_linked,
 )
 from protocol.contracts.bank.rules import get_rules
@@ -31,11 +27,6 @@ from protocol.money import compute_midnight
 from protocol.params import AMOUNT_MAX
 from protocol.vm.context import Context
 from protocol.vm.view import View
-
-REMITTANCES_MAX: Final = 32
-"""Waiting payments of employers that a reconciliation looks at, within the gas that a part has left."""
-SCHEDULES_MAX: Final = 6
-"""Unpaid schedules of each of those employers, likewise."""
 
 
 def reconcile(ctx: Context, number: int, batch: Batch, statement: Statement) -> None:
@@ -77,24 +68,27 @@ def reconcile(ctx: Context, number: int, batch: Batch, statement: Statement) -> 
 
 
 def _summarise_unidentified(ctx: Context, asset: int) -> Waiting:
-    """Leave out the payments of employers that the next blocks will distribute to their schedules."""
+    """Leave out the payments of employers that the next blocks will distribute to their schedules.
+
+    Reading them counts no gas, since a part has little left and the figure must not depend on their number.
+    """
     view, waiting = ctx.view, summarise_open_items(ctx.view, asset, Chart.UNIDENTIFIED_RECEIPTS)
     if not get_rules(ctx).identified_payroll:
         return waiting
-    amount, covered, owed = waiting.amount, [], dict[int, int]()
-    for key, _ in islice(WAITING.scan(view), REMITTANCES_MAX):
+    amount, covered, owed = waiting.amount, dict[int, bool](), dict[int, int]()
+    for key, _ in view.scan(WAITING.prefix):
         employer, _, number = WAITING.parts(key)
-        item = get_item(view, number)
-        if (item.asset, item.target.kind, item.target.number) != (asset, TargetKind.EMPLOYER, employer):
-            continue
         if employer not in owed:
-            months = islice(SCHEDULES.scan_index(view, UNPAID, employer), SCHEDULES_MAX)
-            owed[employer] = sum([get_schedule(view, employer, month).owed for _, _, month in months])
+            owed[employer] = sum([SCHEDULES.read(row).owed for _, row in view.scan(SCHEDULES.key(employer))])
+        item = ITEMS.peek(view, ITEMS.key(number)) if owed[employer] else None
+        wanted = (asset, TargetKind.EMPLOYER, employer)
+        if item is None or (item.asset, item.target.kind, item.target.number) != wanted:
+            continue
         share = min(max(item.left, 0), owed[employer])
         amount, owed[employer] = amount - share, owed[employer] - share
-        covered += [number] if share == item.left else []
+        covered[number] = share == item.left
     items = ITEMS.scan_index(view, OPEN_ITEMS, asset, Chart.UNIDENTIFIED_RECEIPTS)
-    return Waiting(amount, next((day for _, _, day, number in items if number not in covered), 0))
+    return Waiting(amount, next((day for _, _, day, number in items if not covered.get(number)), 0))
 
 
 def summarise_open_items(view: View, asset: int, account_class: int) -> Waiting:

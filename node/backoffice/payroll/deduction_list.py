@@ -8,7 +8,7 @@ from node.backoffice.payroll.staff_numbers import Employee, group_by_staff_numbe
 from node.client.exports.report_table import Cell, Figure, Table, make_columns
 from node.common.i18n.message import _
 from protocol.contracts.allocation import Target
-from protocol.contracts.bank.payroll_records import LIST_ROWS, LISTS, ListRow
+from protocol.contracts.bank.payroll_records import LIST_ROWS, ListRow
 from protocol.vm.view import View
 
 _COLUMNS: Final = make_columns(
@@ -29,11 +29,10 @@ class Asked(NamedTuple):
     shares: int
 
 
-def read_list(view: View, employer: int, month: int) -> dict[int, Asked]:
-    """Return what the list of a month asks, by member; nothing if there is no list."""
-    made = LISTS.get(view, LISTS.key(employer, month))
-    rows = () if made is None else LIST_ROWS.scan(view, employer, month, made.day)
-    return {LIST_ROWS.parts(key)[-1]: _sum_row(row) for key, row in rows}
+def read_list_page(view: View, employer: int, month: int, day: int, after: int) -> dict[int, Asked]:
+    """Return what the list that was made on a day asks of the next members after one; at last, nothing."""
+    rows = LIST_ROWS.page_rows(view, employer, month, day, after=(after,))
+    return {key[-1]: _sum_row(row) for key, row in rows}
 
 
 def _sum_row(row: ListRow) -> Asked:

@@ -35,6 +35,7 @@ NO_EMPLOYERS: Final = _("The co-op has no payroll check-off with any employer.")
 LIST_WAIT_SECONDS: Final = 300
 ENTERING_GAS: Final = 100_000
 """For one part of a schedule; the sender gets it back."""
+_READING_SECONDS: Final = 300.0
 _POLL_SECONDS: Final = 0.25
 _STATES: Final = {
     "listing": _("the list is being made"),
@@ -140,6 +141,7 @@ def write_list(
         ]:
             break
         time.sleep(_POLL_SECONDS)
+    _allow_time(actor)
     file = actor.client.call("payroll_exportList", employer=found["employer"], month=number, format=kind)
     write_private(out, mark + b64decode(file["content"]).removeprefix(BOM_UTF8))
     found, made = _fetch(actor, employer, number)
@@ -235,6 +237,12 @@ def _split(columns: str) -> list[str]:
     return fold_name(columns).split(",") if columns else []
 
 
+def _allow_time(actor: Actor) -> None:
+    """Wait longer for answers, because the gateway reads the staff number of every employee."""
+    actor.client.timeout = _READING_SECONDS
+    actor.client.close()  # The next connection takes the new timeout.
+
+
 def _preview(
     actor: Actor, employer: str, month: str, data: bytes, columns: str
 ) -> tuple[dict[str, int], dict[str, Any], list[str]]:
@@ -244,6 +252,7 @@ def _preview(
     about = {"employer": found["employer"], "month": number}
     named = {"columns": _split(columns)} if columns else {}
     file = bank.upload_file(actor.signer, data)
+    _allow_time(actor)
     preview = actor.signer.call("payroll_previewSchedule", **about, file=file, **named)
     money = partial(actor.words.format_amount, asset_number=preview["asset"])
     head = tr(

@@ -45,7 +45,7 @@ class PayrollError(ContractError):
         ("This employer has no open schedule for this month.", "See: coop payroll status"),
         ("这个单位这个月没有未关闭的代扣明细。", "查看：coop payroll status"))
     SCHEDULE_ROWS = (3779, Retry.CHANGE,
-        ("The rows of the schedule do not add up to its total, or there are more than 20,000.",
+        ("The rows of the schedule do not add up to its total, or there are too many of them.",
          "Have the schedule closed if it was approved, and enter a correct file."),
-        ("代扣明细各行之和与合计不符，或者超过了 20,000 行。", "明细如已批准，请先关闭，再提交正确的文件。"))
+        ("代扣明细各行之和与合计不符，或者行数过多。", "明细如已批准，请先关闭，再提交正确的文件。"))
     # fmt: on

@@ -17,7 +17,9 @@ from protocol.vm.tables import Index, Table
 from protocol.vm.values import Amount, Hash, Positive, Uint32
 from protocol.vm.view import View
 
-SCHEDULE_ROWS_MAX: Final = 20_000
+SCHEDULE_ROWS_MAX: Final = 100_000
+RANKED_ROWS_MAX: Final = 20_000
+"""One run can rank the remainders of so many rows. Version 1 accepts no longer schedule."""
 RUN_GAS: Final = 500_000
 """A job takes up no further row once it has used so much; the rest continues in the next block."""
 ROW_GAS_MAX: Final = 400_000
@@ -102,7 +104,11 @@ class Credit(Record):
 
 
 class Split(Record):
-    """A payment that is being divided by largest remainder over what the rows of a schedule lack."""
+    """A payment that is being divided by largest remainder over what the rows of a schedule lack.
+
+    In a schedule of more than `RANKED_ROWS_MAX` rows, `remainder` is instead what the rows so far have left
+    of a unit, in parts of `lacking`.
+    """
 
     month: Month
     batch: BatchId

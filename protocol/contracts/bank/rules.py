@@ -57,6 +57,7 @@ class BankRules(RuleSet, contract=37):
         method="set_reading_options",
         for_members=False,
     )
+    large_schedules = since(2, "A payroll schedule can have up to 100,000 rows.", for_members=False)
 
     TRANSITIONS = ((2, "These rules apply once version 2 of the contract controls is in force too."),)
 

@@ -8,7 +8,7 @@ from typing import Annotated, Any, Final, Literal, TypeAlias
 import msgspec
 
 from node.backoffice.bank.list_files import ListFiles
-from node.backoffice.payroll.deduction_list import list_unmatchable, read_list, tabulate_list
+from node.backoffice.payroll.deduction_list import Asked, list_unmatchable, read_list_page, tabulate_list
 from node.backoffice.payroll.progress import Filed, map_pending, walk_unfinished
 from node.backoffice.payroll.remittance import FindingKind, Remittance, match_schedule
 from node.backoffice.payroll.schedule_file import Deduction, read_schedule
@@ -188,6 +188,21 @@ def _find_currency(view: View, params: PayrollMonthParams) -> Asset:
     return Asset(employer.terms.asset, asset.symbol, asset.decimals)
 
 
+async def _read_list(call: Call, employer: int, month: int) -> dict[int, Asked]:
+    """Return what the list of a month asks, by member; nothing if there is no list."""
+    with call.view() as view:
+        made = LISTS.get(view, LISTS.key(employer, month))
+    asked: dict[int, Asked] = {}
+    while made is not None:
+        with call.view() as view:
+            page = read_list_page(view, employer, month, made.day, next(reversed(asked), 0))
+        if not page:
+            break
+        asked |= page
+        await call.work.turn()
+    return asked
+
+
 async def _read_employees(call: Call, employer: int, members: Iterable[int]) -> list[Employee]:
     """Read the staff numbers and names of members, in the order of their numbers."""
     names, numbers, found = (await load_index(call)).names, sorted(set(members)), []
@@ -205,10 +220,8 @@ async def _read_employees(call: Call, employer: int, members: Iterable[int]) -> 
 async def export_list(call: Call, params: PayrollExportParams) -> PayrollListFile:
     """Write the deduction list of a month for the employer."""
     with call.view() as view:
-        decimals, asked = (
-            _find_currency(view, params).decimals,
-            read_list(view, params.employer, params.month),
-        )
+        decimals = _find_currency(view, params).decimals
+    asked = await _read_list(call, params.employer, params.month)
     employees = await _read_employees(call, params.employer, asked)
     await log_reading(call, "payroll_exportList", asked)
     genesis, tr = call.facts.genesis, Translator(call.language)
@@ -250,16 +263,14 @@ async def _match_file(call: Call, params: PayrollScheduleParams, currency: Asset
     officer, employer = None if call.caller.proof is None else call.caller.proof.address, params.employer
     data = call.service.statements.get(officer, from_hex(params.file, "file"))
     deductions = await asyncio.to_thread(_read_file, data, currency, params.columns or [])
+    asked = await _read_list(call, employer, params.month)
     with call.view() as view:
-        asked = read_list(view, employer, params.month)
         members = {*asked, *[member for __, member in MANDATES.scan_index(view, BY_EMPLOYER, employer)]}
         earlier = [
             month for key, __ in LISTS.scan(view, employer) if (month := LISTS.parts(key)[1]) < params.month
         ]
     for month in earlier[-_RECENT_LISTS:]:
-        await call.work.turn()
-        with call.view() as view:
-            members.update(read_list(view, employer, month))
+        members.update(await _read_list(call, employer, month))
     employees = await _read_employees(call, employer, members)
     remittance = await asyncio.to_thread(match_schedule, deductions, asked, employees)
     await log_reading(

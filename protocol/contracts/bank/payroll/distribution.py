@@ -15,6 +15,7 @@ from protocol.contracts.bank.payroll.taking_back import take_back_some
 from protocol.contracts.bank.payroll.unpaid import report_row, report_schedules
 from protocol.contracts.bank.payroll_records import (
     PROGRESS,
+    RANKED_ROWS_MAX,
     REMITTANCES,
     RUN_GAS,
     SCHEDULE_ROWS,
@@ -27,7 +28,7 @@ from protocol.contracts.bank.payroll_records import (
     get_employer,
     get_schedule,
 )
-from protocol.contracts.bank.records import ID, ITEMS, Item, TargetKind, get_item
+from protocol.contracts.bank.records import BATCHES, ID, ITEMS, Item, TargetKind, get_item
 from protocol.contracts.bank.rules import get_rules
 from protocol.contracts.mandates import EmployerId
 from protocol.contracts.members.records import find_by_account
@@ -39,7 +40,7 @@ from protocol.vm.view import View
 
 PAUSED_RETRY_SECONDS: Final = 3_600
 _SPLIT_ROW_GAS: Final = 10
-"""For sorting the remainders. With the walk, the largest schedule takes less than `RUN_GAS`."""
+"""For sorting the remainders. With the walk, `RANKED_ROWS_MAX` rows take less than `RUN_GAS`."""
 
 
 @method(ID, 65, System("sched:bank"), gas=200, zh="把{employer}汇来的代扣款分配给社员")
@@ -92,13 +93,24 @@ def _find_work(view: View, employer: int) -> Progress | None:
     schedule = None if month is None else get_schedule(view, employer, month)
     if month is None or schedule is None or schedule.entered < schedule.total:
         return None
-    lacks = [row.amount - row.paid for _, row in SCHEDULE_ROWS.scan(view, schedule.batch)]
-    view.charge(_SPLIT_ROW_GAS * len(lacks))
+    amount = min(item.left, schedule.owed)
+    if _is_ranked(view, schedule.batch):
+        lacks = [row.amount - row.paid for _, row in SCHEDULE_ROWS.scan(view, schedule.batch)]
+        view.charge(_SPLIT_ROW_GAS * len(lacks))
+        split = plan_split(month, schedule.batch, amount, lacks)
+    else:
+        split = Split(month, schedule.batch, amount, schedule.owed, remainder=0, last_row=0)
     if item.key:  # An item that came from class 1030 has no entry which a bank could reverse.
         remitted = REMITTANCES.key(item.account, item.key)
         if REMITTANCES.get(view, remitted) is None:
             REMITTANCES.put(view, remitted, Remittance(employer))
-    return Progress(number, plan_split(month, schedule.batch, min(item.left, schedule.owed), lacks))
+    return Progress(number, split)
+
+
+def _is_ranked(view: View, batch: int) -> bool:
+    """Return whether a schedule is short enough to be divided by largest remainder. It counts no gas."""
+    found = BATCHES.peek(view, BATCHES.key(batch))
+    return found is None or found.listing.rows <= RANKED_ROWS_MAX
 
 
 def plan_split(month: int, batch: int, amount: int, lacks: list[int]) -> Split:
@@ -119,6 +131,15 @@ def compute_share(split: Split, row: int, lack: int) -> int:
     return share + ((-remainder, row) <= (-split.remainder, split.last_row))
 
 
+def carry_share(split: Split, lack: int) -> tuple[int, Split]:
+    """Return what the next row of a long schedule gets, and the split that carries its fraction onward.
+
+    Each share is less than one unit from the exact one, and all of them add up to the payment.
+    """
+    share, remainder = divmod(split.amount * lack + split.remainder, split.lacking)
+    return share, replace(split, remainder=remainder)
+
+
 def list_waiting_signers(view: View, employer: int, batch: int) -> list[int]:
     """List the members whose rows of a schedule wait for other officers, because they have signed it."""
     asset = get_employer(view, employer).terms.asset
@@ -131,18 +152,20 @@ def _pay_some(ctx: Context, employer: int, progress: Progress, split: Split, gas
     """Pay the next rows. The split ends early if its schedule was closed or its money has gone elsewhere."""
     view, schedule = ctx.view, get_schedule(ctx.view, employer, split.month)
     left, paid = _count_waiting(get_item(view, progress.item), employer), 0
-    after = Progress()
+    after, is_ranked = Progress(), _is_ranked(view, split.batch)
     waiting = list_waiting_signers(view, employer, schedule.batch) if get_rules(ctx).own_rows_wait else []
     for key, row in SCHEDULE_ROWS.scan(
         view, schedule.batch, start=SCHEDULE_ROWS.key(schedule.batch, progress.position)
     ):
         at = SCHEDULE_ROWS.parts(key)[1]
-        share = compute_share(split, at, row.amount - row.paid)
+        lack = row.amount - row.paid
+        share, onward = (compute_share(split, at, lack), split) if is_ranked else carry_share(split, lack)
         if schedule.batch != split.batch or schedule.is_closed or paid + share > left:
             break
         if view.gas_used >= gas_end:
-            after = replace(progress, position=at)
+            after = replace(progress, split=split, position=at)
             break
+        split = onward
         if share:
             member = 0 if row.member in waiting else row.member
             pay_row(ctx, progress.item, employer, split.month, at, member, share)

@@ -12,6 +12,7 @@ from protocol.contracts.bank.payroll.unpaid import note_closing
 from protocol.contracts.bank.payroll_errors import PayrollError
 from protocol.contracts.bank.payroll_payments import start_job
 from protocol.contracts.bank.payroll_records import (
+    RANKED_ROWS_MAX,
     SCHEDULE_ROWS,
     SCHEDULE_ROWS_MAX,
     SCHEDULES,
@@ -65,8 +66,9 @@ def accept_schedule(
     earlier = SCHEDULES.get(view, key)
     if earlier is not None and (earlier.paid or not earlier.is_closed):
         fail(PayrollError.SCHEDULE_TAKEN, "bank.schedule_taken", None, month)
-    if not 0 < listing.rows <= SCHEDULE_ROWS_MAX:
-        fail(PayrollError.SCHEDULE_ROWS, "bank.schedule_rows", SCHEDULE_ROWS_MAX, listing.rows)
+    most = SCHEDULE_ROWS_MAX if get_rules(ctx).large_schedules else RANKED_ROWS_MAX
+    if not 0 < listing.rows <= most:
+        fail(PayrollError.SCHEDULE_ROWS, "bank.schedule_rows", most, listing.rows)
     batch = open_batch(ctx, BatchKind.PAYROLL, employer, listing)
     SCHEDULES.put(view, key, Schedule(batch, total))
     return batch

@@ -8,9 +8,16 @@ from node.backoffice.bank.targets import find_holder
 from protocol.chain.restart import SKIP_MAX
 from protocol.contracts.bank.errors import BankError
 from protocol.contracts.bank.lists import make_list
-from protocol.contracts.bank.payroll.distribution import compute_share, plan_split
+from protocol.contracts.bank.payroll.distribution import carry_share, compute_share, plan_split
 from protocol.contracts.bank.payroll_errors import PayrollError
-from protocol.contracts.bank.payroll_records import ROW_GAS_MAX, SCHEDULE_ROWS_MAX, Deduction, compute_month
+from protocol.contracts.bank.payroll_records import (
+    RANKED_ROWS_MAX,
+    ROW_GAS_MAX,
+    SCHEDULE_ROWS_MAX,
+    Deduction,
+    Split,
+    compute_month,
+)
 from protocol.contracts.bank.records import Target, TargetKind
 from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.lending.records import INSTALMENTS
@@ -92,6 +99,37 @@ def test_the_shares_of_a_split_are_those_by_largest_remainder(lacks, data):
     split = plan_split(202703, 1, amount, lacks)
     shares = tuple(compute_share(split, at, lack) for at, lack in enumerate(lacks))
     assert shares == split_by_largest_remainder(amount, tuple(lacks))
+    split, carried = Split(202703, 1, amount, sum(lacks), 0, 0), []
+    for lack in lacks:
+        share, split = carry_share(split, lack)
+        assert share <= lack and abs(share * sum(lacks) - amount * lack) < sum(lacks)
+        carried.append(share)
+    assert sum(carried) == amount
+
+
+def test_a_schedule_that_is_too_long_to_rank_is_paid_and_reversed_to_the_unit(monkeypatch):
+    monkeypatch.setattr("protocol.contracts.bank.payroll.distribution.RANKED_ROWS_MAX", 2)
+    monkeypatch.setattr("protocol.contracts.bank.payroll.distribution.RUN_GAS", 3_000)
+    coop = with_savers(100, 100, 100)
+    first = pay(coop, 100)
+    assert (savings_of(coop), owed(coop)) == ([33, 33, 34], 200)
+    pay(coop, 200)
+    assert (savings_of(coop), owed(coop)) == ([100, 100, 100], 0)
+    reverse(coop, first, -100)
+    assert (savings_of(coop), owed(coop), open_items(coop)) == ([67, 67, 66], 100, {})
+
+
+@pytest.mark.parametrize("count", [RANKED_ROWS_MAX + 1, SCHEDULE_ROWS_MAX])
+@pytest.mark.slow
+def test_the_longest_schedule_needs_one_approval(count):
+    coop = employed()
+    make_deduction_list(coop)
+    ada, bo = coop.staff[:2]
+    before = [current(coop, one) for one in (ada, bo)]
+    remit(coop, [(ada, 10)] * (count - 1) + [(bo, 10)])
+    pay(coop, 7)
+    gains = [current(coop, one) - old for one, old in zip((ada, bo), before, strict=True)]
+    assert (gains, owed(coop), open_items(coop)) == ([6, 1], count * 10 - 7, {})
 
 
 def test_a_list_asks_for_loans_less_advances_then_savings_then_shares_up_to_the_maximum():

@@ -14,7 +14,7 @@ from protocol.contracts.savings.errors import SavingsError
 from protocol.contracts.savings.records import ADDRESS_OF
 from tests.node.gateway.conftest import Caller, open_gateway
 from tests.node.small_chain import SmallChain
-from tests.protocol.calls import registry, savings
+from tests.protocol.calls import savings
 
 ADA = demo_address("ada")
 BOOK, TERM = 1, 3
@@ -22,12 +22,12 @@ BOOK, TERM = 1, 3
 
 
 @pytest.fixture
-def gateway(tmp_path: Path) -> Iterator[Caller]:
+def gateway(tmp_path: Path, monkeypatch) -> Iterator[Caller]:
     chain = SmallChain(tmp_path / "store", int(time.time() * 1_000) - 60_000, is_village=True)
     chain.commit(chain.act("ada", savings.open(ADA, BOOK, amount=50_000)))
     chain.commit(chain.act("ada", savings.open(ADA, TERM, amount=20_000)))
     chain.commit(chain.act("ada", savings.withdraw(ADA, account=1, amount=10_000)))
-    chain.commit(chain.sign_as_board(registry.pause(*savings.withdraw.key, 3_600)))  # so that it waits
+    monkeypatch.setattr("protocol.contracts.savings.methods.is_covered", lambda *_: False)  # so that it waits
     chain.commit(chain.act("ada", savings.queue_exit(ADA, account=1, amount=15_000)))
     yield from open_gateway(chain)
 

@@ -88,6 +88,9 @@ class Config:
     gateway_proxies: tuple[str, ...] = _key(
         (), "addresses or networks, beside loopback, of proxies whose X-Forwarded-For is believed"
     )
+    gateway_require_credentials: bool = _key(
+        False, "whether a development chain asks programs of this machine for credentials, as a real one does"
+    )
     gateway_require_proof_forms: bool = _key(
         False,
         "whether a program that names no proof forms is told to update instead of getting a private proof",

@@ -64,8 +64,8 @@ def run_gateway(config: Config, restart_file: Path | None = None) -> None:
     store = wait_for_store(config)
     try:
         with asyncio.Runner(loop_factory=uvloop.new_event_loop) as runner:
-            trusting = replace(policy, trusts_machine=store.genesis().is_dev)
-            runner.run(_serve(config, trusting, store, restart_file))
+            trusts = store.genesis().is_dev and not config.gateway_require_credentials
+            runner.run(_serve(config, replace(policy, trusts_machine=trusts), store, restart_file))
     finally:
         store.close()
 

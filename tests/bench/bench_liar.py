@@ -13,11 +13,10 @@ from msgspec.structs import replace
 
 from node.common.files import write_whole
 from node.devtools.localnet.cluster import LocalNet
+from node.devtools.localnet.junk import JUNK
 from node.devtools.localnet.load.run import run_load
 from tests.bench.measure import local_cluster
-from tests.cluster.byzantine import corrupt
-from tests.cluster.real_cluster import own_port, wait_ready
-from tests.node.junk import JUNK
+from tests.cluster.real_cluster import coopd, own_port, wait_ready
 
 
 def list_bans(node):
@@ -37,7 +36,8 @@ def time_ban(judges, liar, seconds):
 def show(junk, seconds, tps):
     with local_cluster("--bft", "--scenario", "plain", "--port", str(own_port())) as net:
         *judges, liar = net.state.nodes
-        corrupt(net, liar.name, "junk")
+        Path(liar.home, "junk").touch()
+        coopd("localnet", "misbehave", liar.name, "junk", home=net.home)
         wait_ready(net, liar.name)
         honest = LocalNet(net.home, replace(net.state, nodes=judges))
         run_load(honest, 2, tps, 10**9, 1, len)  # the first blocks of a process are slow

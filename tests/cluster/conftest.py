@@ -1,37 +1,31 @@
-"""A cluster of three real nodes for a test, always taken down afterwards."""
-
-from collections.abc import Iterator
-from pathlib import Path
+"""Clusters of real nodes, from the public fixtures."""
 
 import pytest
 
 from node.devtools.localnet.cluster import LocalNet
-from tests.cluster.real_cluster import coopd, own_port
+from node.testing import cluster, start_cluster  # noqa: F401
+from tests.cluster.real_cluster import coopd
 
 
 @pytest.fixture
-def net(tmp_path: Path) -> Iterator[LocalNet]:
-    home = tmp_path / "ln"
-    coopd("localnet", "up", "--detach", "--port", str(own_port()), "--load-members", "200", home=home)
-    try:
-        yield LocalNet.open(home)
-    finally:
-        LocalNet.open(home).stop()
+def start_net(start_cluster):  # noqa: F811
+    """Start what `coopd localnet up` does, with accounts for `Payers`, for a test that looks inside nodes."""
+    usual = {"nodes": 3, "scenario": "village", "credentials": False, "load_members": 200}
+    return lambda **options: LocalNet.open(start_cluster(**usual | options).home)
 
 
 @pytest.fixture
-def spare_net(tmp_path: Path, request: pytest.FixtureRequest) -> Iterator[LocalNet]:
+def net(start_net) -> LocalNet:
+    return start_net()
+
+
+@pytest.fixture
+def spare_net(start_net, request: pytest.FixtureRequest) -> LocalNet:
     """Three validators on Raft and a spare node, all of which have said that they are ready.
 
     Args:
         request: its parameter is the scenario; without one, the village.
     """
-    home = tmp_path / "ln"
-    scenario = getattr(request, "param", "village")
-    ports = ("--port", str(own_port()), "--load-members", "200", "--scenario", scenario)
-    coopd("localnet", "up", "--detach", "--nodes", "3", "--spare", "1", *ports, home=home)
-    try:
-        coopd("validator", "ready", home=home)
-        yield LocalNet.open(home)
-    finally:
-        LocalNet.open(home).stop()
+    net = start_net(spare=1, scenario=getattr(request, "param", "village"))
+    coopd("validator", "ready", home=net.home)
+    return net

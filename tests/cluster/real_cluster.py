@@ -2,13 +2,11 @@
 
 import json
 import os
-import socket
 import subprocess
 import threading
 import time
 from collections.abc import Callable
 from contextlib import closing, suppress
-from functools import cache
 from pathlib import Path
 from typing import Any
 
@@ -18,6 +16,7 @@ from node.common.failure import Failure
 from node.common.ipc.messages import Status
 from node.devtools.localnet.cluster import NODES_MAX, LocalNet, LocalNode, find_ports
 from node.devtools.localnet.demo_genesis import CURRENCY_NUMBER, load_key
+from node.testing.ports import claim_ports
 from protocol.contracts.policies import address_of_key
 from tests.node.transfers import build_transfer
 from tests.patience import PATIENCE_SECONDS
@@ -27,20 +26,6 @@ from tests.warm_start import get_command
 def own_port() -> int:
     """Return where a cluster's ports begin, in the thousand that this process has to itself."""
     return find_ports(claim_ports()[0], NODES_MAX)
-
-
-@cache
-def claim_ports() -> tuple[int, socket.socket]:
-    """Claim a thousand ports against all other test processes, for as long as the returned socket is open.
-
-    All are below 32,768: from there on the kernel gives ports to outgoing connections, at any moment.
-    """
-    claim = socket.socket(socket.AF_UNIX)
-    for first in range(10_000, 32_000, 1_000):
-        with suppress(OSError):
-            claim.bind(f"\0coopd-test-ports-{first}")
-            return first, claim
-    raise AssertionError("more than 22 test processes run clusters at once")
 
 
 def coopd(*arguments: str, home: Path, check: bool = True) -> subprocess.CompletedProcess[str]:

@@ -1,7 +1,6 @@
 """One of four validators breaks the rules, on real processes: the chain goes on, and the deed is on it."""
 
 import json
-from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
@@ -10,17 +9,14 @@ import pytest
 from node.client.profile import Profile
 from node.client.rpc import RpcClient
 from node.common.config import CONSENSUS_KEY, load
-from node.devtools.localnet import faults
 from node.devtools.localnet.cluster import LocalNet
 from node.wallet.keyring import Keyring
-from tests.cluster.byzantine import corrupt
 from tests.cluster.real_cluster import (
     Payers,
     assert_same_chain,
     assert_sound,
     coop,
     coopd,
-    own_port,
     run,
     wait_ready,
     wait_until,
@@ -32,18 +28,6 @@ pytestmark = pytest.mark.cluster
 CULPRIT = "n4"
 
 
-@pytest.fixture
-def bft_net(tmp_path: Path) -> Iterator[LocalNet]:
-    """Four validators on BFT."""
-    home = tmp_path / "ln"
-    ports = ("--port", str(own_port()), "--load-members", "200")
-    coopd("localnet", "up", "--detach", "--bft", *ports, home=home)
-    try:
-        yield LocalNet.open(home)
-    finally:
-        LocalNet.open(home).stop()
-
-
 def convictions(net: LocalNet, name: str) -> dict[str, Any]:
     """Return what `coopd validator evidence` shows on a node."""
     shown = coopd("validator", "evidence", "--json", home=Path(net.node(name).home)).stdout
@@ -52,9 +36,10 @@ def convictions(net: LocalNet, name: str) -> dict[str, Any]:
 
 
 @pytest.mark.parametrize("mode", ["equivocate", "silent", "lie"])
-def test_the_chain_goes_on_with_one_of_four_against_it(bft_net: LocalNet, mode: str) -> None:
-    net = bft_net
-    corrupt(net, CULPRIT, mode)
+def test_the_chain_goes_on_with_one_of_four_against_it(start_cluster, mode: str) -> None:
+    cluster = start_cluster(engine="bft", scenario="village", credentials=False, load_members=200)
+    cluster.misbehave(CULPRIT, mode)
+    net = LocalNet.open(cluster.home)
     honest = [node for node in net.state.nodes if node.name != CULPRIT]
     for node in honest:
         wait_ready(net, node.name)
@@ -79,8 +64,8 @@ def test_the_chain_goes_on_with_one_of_four_against_it(bft_net: LocalNet, mode: 
         table = run("node", "validator", "evidence", "--home", honest[0].home).stdout
         assert "duplicate" in table and f"until reinstated by the board: {CULPRIT}" in table
         refuse_the_culprit(net)
-    faults.kill(net.node(CULPRIT))
-    net.restart(net.node(CULPRIT))
+    cluster.restart(CULPRIT)
+    net = LocalNet.open(cluster.home)
     wait_ready(net, CULPRIT)
     assert_same_chain(net, payers.acknowledged)
     assert convictions(net, CULPRIT)["items"] == items, "the culprit sees it too"

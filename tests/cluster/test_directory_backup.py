@@ -7,24 +7,13 @@ from pathlib import Path
 
 import pytest
 
-from node.devtools.localnet.cluster import LocalNet
 from node.wallet.paper_key import generate_paper_key
 from node.wallet.recovery_key import derive_recovery_key, format_public_half
-from tests.cluster.real_cluster import coopd, own_port, wait_served, wait_until
+from tests.cluster.real_cluster import coopd, wait_served, wait_until
 from tests.node.backoffice.notifier.conftest import type_coopd
 from tests.node.cli.member.member_shell import type_command
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow]
-
-
-@pytest.fixture
-def net(tmp_path):
-    home = tmp_path / "ln"
-    try:
-        coopd("localnet", "up", "--detach", "--scenario", "village", "--port", str(own_port()), home=home)
-        yield LocalNet.open(home)
-    finally:
-        LocalNet.open(home).stop()
 
 
 def find_names(net, node):

@@ -6,7 +6,6 @@ One of the two that it can ask offers a snapshot that is not what the state root
 import json
 import os
 import shutil
-from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
@@ -16,12 +15,10 @@ from node.client.rpc import RpcClient
 from node.devtools.localnet import faults
 from node.devtools.localnet.cluster import LocalNet, LocalNode
 from node.devtools.localnet.processes import spawn
-from tests.cluster.byzantine import corrupt
 from tests.cluster.real_cluster import (
     Payers,
     assert_sound,
     coopd,
-    own_port,
     wait_equal,
     wait_ready,
     wait_until,
@@ -31,18 +28,6 @@ pytestmark = pytest.mark.cluster
 
 EVERY = 10
 LAG = 15
-
-
-@pytest.fixture
-def net(tmp_path: Path) -> Iterator[LocalNet]:
-    """Three validators that make a snapshot every few blocks."""
-    home = tmp_path / "ln"
-    LocalNet.create(home, 3, own_port(), 100, {"snapshot_every_blocks": EVERY, "snapshot_lag_blocks": LAG})
-    coopd("localnet", "up", "--detach", home=home)
-    try:
-        yield LocalNet.open(home)
-    finally:
-        LocalNet.open(home).stop()
 
 
 def snapshots_of(node: LocalNode) -> list[dict[str, Any]]:
@@ -108,9 +93,12 @@ def signed_by(net: LocalNet, name: str, first: int) -> list[int]:
 
 
 @pytest.mark.parametrize("with_guard", [pytest.param(False, marks=pytest.mark.slow), True])
-def test_a_validator_that_lost_its_disk_comes_back_by_one_command(net: LocalNet, with_guard: bool) -> None:
+def test_a_validator_that_lost_its_disk_comes_back_by_one_command(start_cluster, with_guard: bool) -> None:
+    settings = {"snapshot_every_blocks": EVERY, "snapshot_lag_blocks": LAG}
+    cluster = start_cluster(nodes=3, credentials=False, load_members=100, settings=settings)
+    cluster.misbehave("n2", "snapshot")
+    net = LocalNet.open(cluster.home)
     lost, liar = net.node("n3"), net.node("n2")
-    corrupt(net, liar.name, "snapshot")
     wait_ready(net, liar.name)
     with Payers(net) as payers:
         pay_past(net, payers, 4 * EVERY)

@@ -1,7 +1,6 @@
 """Consensus keys of real validators change while they run, over a kill, and the old ones go with time."""
 
 import json
-from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
@@ -14,24 +13,12 @@ from tests.cluster.real_cluster import (
     assert_same_chain,
     assert_sound,
     coopd,
-    own_port,
     wait_ready,
     wait_until,
 )
 from tests.cluster.test_migration import migration, propose, wait_epoch
 
 pytestmark = pytest.mark.cluster
-
-
-@pytest.fixture
-def bft_net(tmp_path: Path) -> Iterator[LocalNet]:
-    home = tmp_path / "ln"
-    ports = ("--port", str(own_port()), "--load-members", "200")
-    coopd("localnet", "up", "--detach", "--bft", *ports, home=home)
-    try:
-        yield LocalNet.open(home)
-    finally:
-        LocalNet.open(home).stop()
 
 
 def rotate(net: LocalNet, name: str, *arguments: str) -> dict[str, Any]:
@@ -137,8 +124,8 @@ def test_a_node_that_lost_what_it_signed_comes_back_with_a_fresh_key(net: LocalN
     assert status is not None and not status.warnings
 
 
-def test_a_key_changes_under_bft(bft_net: LocalNet) -> None:
-    net = bft_net
+def test_a_key_changes_under_bft(start_net) -> None:
+    net = start_net(nodes=4, engine="bft")
     with Payers(net) as payers:
         payers.wait_for_more()
         said = rotate(net, "n2")

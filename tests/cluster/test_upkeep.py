@@ -5,7 +5,6 @@ No statement becomes shorter, though every node has snapshots with which another
 
 import json
 import shutil
-from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
@@ -21,7 +20,6 @@ from tests.cluster.real_cluster import (
     Payers,
     assert_same_chain,
     coopd,
-    own_port,
     wait_equal,
     wait_ready,
     wait_until,
@@ -33,13 +31,8 @@ SETTINGS = {"snapshot_every_blocks": 50, "snapshot_lag_blocks": 15}
 
 
 @pytest.fixture
-def net(tmp_path: Path) -> Iterator[LocalNet]:
-    LocalNet.create(tmp_path / "ln", 3, own_port(), 50, SETTINGS)
-    coopd("localnet", "up", "--detach", home=tmp_path / "ln")
-    try:
-        yield LocalNet.open(tmp_path / "ln")
-    finally:
-        LocalNet.open(tmp_path / "ln").stop()
+def net(start_net) -> LocalNet:
+    return start_net(scenario="plain", load_members=50, settings=SETTINGS)
 
 
 def start_next_version(net: LocalNet, node: LocalNode) -> None:

@@ -1,31 +1,16 @@
 """Validators come and go on a running chain, of either engine; a change waits, is cancelled, is tried dry."""
 
 import json
-from collections.abc import Iterator
-from pathlib import Path
 from typing import Any
 
 import pytest
 
 from node.devtools.localnet import faults
 from node.devtools.localnet.cluster import LocalNet
-from tests.cluster.real_cluster import Payers, assert_same_chain, assert_sound, coopd, own_port
+from tests.cluster.real_cluster import Payers, assert_same_chain, assert_sound, coopd
 from tests.cluster.test_migration import assert_crossed, migration, propose, wait_epoch
 
 pytestmark = pytest.mark.cluster
-
-
-@pytest.fixture
-def five_net(tmp_path: Path) -> Iterator[LocalNet]:
-    """Four validators on BFT and a spare node, all of which have said that they are ready."""
-    home = tmp_path / "ln"
-    ports = ("--port", str(own_port()), "--load-members", "200")
-    coopd("localnet", "up", "--detach", "--bft", "--nodes", "4", "--spare", "1", *ports, home=home)
-    try:
-        coopd("validator", "ready", home=home)
-        yield LocalNet.open(home)
-    finally:
-        LocalNet.open(home).stop()
 
 
 def dry_run(net: LocalNet, *arguments: str) -> tuple[int, dict[str, Any]]:
@@ -78,8 +63,9 @@ def test_validators_come_and_go_under_raft(spare_net: LocalNet) -> None:
 
 
 @pytest.mark.slow
-def test_validators_come_and_go_under_bft(five_net: LocalNet) -> None:
-    net = five_net
+def test_validators_come_and_go_under_bft(start_net) -> None:
+    net = start_net(nodes=4, spare=1, engine="bft")
+    coopd("validator", "ready", home=net.home)
     with Payers(net) as payers:
         payers.wait_for_more()
         seal = propose(net, "--engine", "bft", "--add", "n5")

@@ -2,37 +2,21 @@
 step sets in motion is done when it ends.
 """
 
-from collections.abc import Iterator
-from pathlib import Path
-
 import pytest
 
 from node.client.rpc import RpcClient
 from node.devtools.localnet.cluster import LocalNet
-from node.devtools.localnet.time_travel import advance, compute_now_ms
-from tests.cluster.real_cluster import assert_same_chain, coop, coopd, own_port, wait_equal, wait_ready
+from node.devtools.localnet.time_travel import advance_to, compute_now_ms
+from tests.cluster.real_cluster import assert_same_chain, coop, coopd, wait_equal, wait_ready
 
 pytestmark = pytest.mark.cluster
 
 DAY_MS = 86_400_000
 
 
-@pytest.fixture(params=["--raft", "--bft"])
-def village(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[LocalNet]:
-    home = tmp_path / "ln"
-    coopd("localnet", "up", "--detach", "--port", str(own_port()), request.param, home=home)
-    try:
-        yield LocalNet.open(home)
-    finally:
-        LocalNet.open(home).stop()
-
-
-def find_due(client: RpcClient) -> int | None:
-    due = client.call("sched_due")["value"]
-    return int(due[0]["due"]) if due else None
-
-
-def test_all_nodes_agree_what_time_it_is(village: LocalNet) -> None:
+@pytest.mark.parametrize(("engine", "nodes"), [("raft", 3), ("bft", 4)], ids=["--raft", "--bft"])
+def test_all_nodes_agree_what_time_it_is(start_net, engine: str, nodes: int) -> None:
+    village = start_net(nodes=nodes, engine=engine, load_members=0)
     began_ms = max(status.time_ms for status in wait_equal(village))
     coopd("localnet", "pause", "n2", home=village.home)
     refused = coopd("localnet", "advance", "30d", home=village.home, check=False)
@@ -50,7 +34,7 @@ def test_all_nodes_agree_what_time_it_is(village: LocalNet) -> None:
     coop("--as", "ada", "--yes", "savings", "open", "1", "10000", home=village.member_home)
     client = RpcClient(village.state.nodes[0].url)
     net = LocalNet.open(village.home)
-    advance(net, compute_now_ms(net) + 45 * DAY_MS, lambda: find_due(client), 1)
+    advance_to(net, compute_now_ms(net) + 45 * DAY_MS, 1)
     saved = client.call("savings_account", account=1)["value"]
     assert int(saved["balance"]) > 1_000_000, "what the job of the day left for the next second is done"
     wait_equal(village)

@@ -18,29 +18,27 @@ from node.cli.operator.node_roles import name_role
 from node.cli.operator.target_node import default_localnet_home, localnet_home
 from node.cli.session import session, tr
 from node.client.describe.labels import say_role
-from node.client.rpc import RpcClient
+from node.common.config import Config
 from node.common.failure import Exit, Failure
 from node.common.i18n.columns import pad
 from node.common.i18n.message import Message, _
-from node.common.i18n.shared_messages import NO_CLUSTER_MADE, NONE
+from node.common.i18n.shared_messages import NO_CLUSTER_MADE
 from node.common.ipc.messages import Status
 from node.common.parsing import BadInput, normalise, parse_moment
 from node.devtools.localnet import faults
 from node.devtools.localnet.cluster import STATE_FILE, LocalNet, is_free
 from node.devtools.localnet.demo_genesis import UTC_OFFSET_SECONDS
+from node.devtools.localnet.misbehaviour import Misbehaviour, check_misbehaviour
 from node.devtools.localnet.processes import is_alive, is_paused, reap, stop_all
 from node.devtools.localnet.scenarios import PLAIN, SCENARIOS
 from node.devtools.localnet.staff_links import make_staff_links
-from node.devtools.localnet.time_travel import advance as advance_clocks
-from node.devtools.localnet.time_travel import compute_now_ms, send_clock_offset
+from node.devtools.localnet.startup import await_first_block
+from node.devtools.localnet.time_travel import advance_to, compute_now_ms, send_clock_offset
 from protocol.chain.validators import EngineKind
-from protocol.contracts.lending.rules import LendingRules
-from protocol.params import BFT_VALIDATORS_MIN, HEARTBEAT_BLOCK_SECONDS
+from protocol.params import BFT_VALIDATORS_MIN
 
 localnet_app = App(name="localnet", help="Run a demo co-operative with several nodes on this machine.")
 
-LISTEN_SECONDS = 30.0
-"""How long `up` waits for validators that listen for their own keys before they sign."""
 RAFT_NODES = 3
 STATES = {
     "down": _("down", "state of a node"),
@@ -65,6 +63,7 @@ def up(
     directory: Annotated[bool, Parameter(negative="--no-directory")] = True,
     founded: str = "",
     form: Literal[1, 2, 3] = 3,
+    credentials: Annotated[bool, Parameter(negative=())] = False,
 ) -> None:
     """Start the cluster, creating it on first use. Ctrl-C stops it.
 
@@ -80,6 +79,7 @@ def up(
         directory: Give the village a member directory with everybody's name.
         founded: Found the co-op at a future date, such as 2046-01-31T09:00, and run its clocks from there.
         form: Founding form whose rules the co-op begins with. Form 1 has no internal control.
+        credentials: Make the gateways ask for credentials, as those of a real co-op do.
     """
     if raft and bft:
         raise Failure(
@@ -101,6 +101,7 @@ def up(
             count,
             port,
             load_members,
+            {"gateway_require_credentials": credentials},
             spare=spare,
             engine=engine,
             scenario=scenario,
@@ -114,7 +115,7 @@ def up(
         raise _runs_already(net)
     try:
         net.start()
-        _await_first_block(net)
+        await_first_block(net)
         took = time.monotonic() - began
         # Before the screen says how to stop, stopping must work.
         interrupted = None if detach else _catch_interrupts()
@@ -176,6 +177,22 @@ def resume(node: str, /) -> None:
 
 
 @localnet_app.command
+def misbehave(node: str, kind: Misbehaviour, /) -> None:
+    """Make a node break the rules of consensus, until `restart` makes it honest again.
+
+    Args:
+        node: Name of the node, such as n4.
+        kind: equivocate (signs two versions of each vote), lie (sends wrong blocks and forged certificates),
+            silent (sends nothing), snapshot (offers wrong snapshots) or junk (floods its peers).
+    """
+    if Config(home := localnet_home()).genesis_path.exists():  # The directory of one node was given.
+        check_misbehaviour(home, kind)
+    faults.misbehave(_open(), node, kind)
+    shown = tr("{node} now misbehaves: {kind}", node=node, kind=kind)
+    session.terminal.show({"node": node, "misbehaviour": kind}, shown)
+
+
+@localnet_app.command
 def restart(node: str, /, *, gateway: bool = True) -> None:
     """Restart a node, first shutting it down cleanly if it is still running.
 
@@ -220,29 +237,12 @@ def advance(what: str, /, *, steps: int = 0) -> None:
             "cli.usage",
             Exit.USAGE,
         )
-    url = next((node.url for node in net.state.nodes if is_alive(node.daemon)), net.state.nodes[0].url)
-    client = RpcClient(url)
-
-    def find_due() -> int | None:
-        due = client.call("sched_due")["value"]
-        return int(due[0]["due"]) if due else None
-
-    taken = advance_clocks(net, target_ms, find_due, steps, _has_loans_with_outages(client))
-    header = client.call("chain_getHeader", block="latest")
+    taken, header = advance_to(net, target_ms, steps)
     shown = format_time(int(header["time"]) // 1_000, offset)
     session.terminal.show(
         {"time": header["time"], "height": header["height"], "steps": taken},
         tr("The time is now {shown}, at height {height:,}.", shown=shown, height=header["height"]),
     )
-
-
-def _has_loans_with_outages(client: RpcClient) -> bool:
-    """Return whether loans are running under a version of lending that waits after an outage."""
-    versions = {one["contract"]: one["version"] for one in client.call("registry_versions")["value"]}
-    if not LendingRules.among(versions).outages:
-        return False
-    products = [one["product"] for one in client.call("lending_products")["value"]]
-    return any(client.call("lending_total", product=one)["value"]["loans"] for one in products)
 
 
 def parse_time_ms(text: str, now_ms: int, utc_offset_seconds: int, refusal: Message = NOT_MOVED) -> int:
@@ -377,6 +377,7 @@ def _row(node: Any) -> dict[str, Any]:
         "peers": 0 if status is None else status.peers,
         "mempool": 0 if status is None else status.mempool_txs,
         "url": node.url,
+        "misbehaviour": "" if state == "down" else node.misbehaviour,
     }
 
 
@@ -393,45 +394,7 @@ def _describe_row(row: dict[str, Any]) -> str:
             "first": name_role(first),
             "leader": row["leader"] or "-",
         },
-    )
-
-
-def _await_first_block(net: LocalNet) -> None:
-    """Wait until every node has the first block and every gateway listens, then a while until all go on.
-
-    Raises:
-        Failure: no block came, or a node has ended.
-    """
-
-    def has_ended() -> bool:
-        return not all(is_alive(node.daemon) and is_alive(node.gateway) for node in net.state.nodes)
-
-    def has_begun(found: list[Status | None]) -> bool:
-        return all(status is not None and status.height > 0 for status in found) and not any(
-            is_free(node.gateway_port) for node in net.state.nodes
-        )
-
-    net.wait(lambda found: has_begun(found) or has_ended())
-    if has_ended() or not has_begun([node.status() for node in net.state.nodes]):
-        raise _not_started(net)
-    # After a stop the newest block is old, and `coop` counts from it how long a transaction lives.
-    newest_ms = compute_now_ms(net) - HEARTBEAT_BLOCK_SECONDS * 1_000
-    net.wait(
-        lambda found: all(s is not None and s.ready and s.time_ms > newest_ms for s in found), LISTEN_SECONDS
-    )
-
-
-def _not_started(net: LocalNet) -> Failure:
-    said = ""
-    for log in [Path(node.home, name) for name in ("gateway.log", "node.log") for node in net.state.nodes]:
-        lines = log.read_text(errors="replace").splitlines() if log.exists() else []
-        said = next((line.strip(" |") for line in reversed(lines) if "Error" in line), said)
-    return Failure(
-        _("The cluster did not start."),
-        _("no block was produced; the last error in the logs is: {said}.", said=said[:300] or NONE),
-        _("check {home}/n1/node.log, then run: coopd localnet clean", home=net.home),
-        "localnet.no_block",
-    )
+    ) + (f"   {row['misbehaviour']}" if row["misbehaviour"] else "")
 
 
 def _screen_json(net: LocalNet) -> dict[str, Any]:
@@ -516,7 +479,7 @@ def _list_examples(coop: str, coopd: str) -> list[str]:
 
 def _find_spare(net: LocalNet) -> list[str]:
     """Return the nodes that are no validators of the present epoch."""
-    client = RpcClient(net.state.nodes[0].url)
+    client = net.state.nodes[0].connect()
     validators = {one["operator"] for one in client.call("node_getInfo")["operators"]}
     client.close()
     return [node.name for node in net.state.nodes if node.name not in validators]

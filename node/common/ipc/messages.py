@@ -115,8 +115,9 @@ class Admin:
         command: `handover` (lay down the lead), `shutdown`, `reload` (the settings), `log` (argument: level),
             `check` (argument: the height of a block of which the gateway has met a damaged row),
             `confirm-clock` (argument: the operator's Unix time in milliseconds); on chains of development
-            `cut` (arguments: the node keys in hex whose frames are dropped in both directions; none heals)
-            and `clock` (argument: by how many milliseconds the clock shall be ahead; never less than before).
+            `cut` (arguments: the node keys in hex whose frames are dropped in both directions; none heals),
+            `clock` (argument: by how many milliseconds the clock shall be ahead; never less than before) and
+            `expect-block` (make a block now, and give up on a proposer that makes none).
     """
 
     command: str

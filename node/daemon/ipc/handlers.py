@@ -31,7 +31,7 @@ from node.daemon.net.connection import Connection
 from node.daemon.net.transport import PEER_ID_BYTES, PeerId
 from protocol.chain.evidence import decode_evidence
 from protocol.chain.validators import EngineKind
-from protocol.consensus.inputs import HandOverAsked
+from protocol.consensus.inputs import HandOverAsked, WorkWaiting
 from protocol.errors import Code, Rejected
 from protocol.types import Height
 
@@ -129,6 +129,9 @@ class NodeHandlers:
             case "clock", (offset,) if parts.executor.rules.is_dev and isinstance(parts.clock, SystemClock):
                 parts.clock.offset_ms = _parse_offset(offset, parts.clock.offset_ms)
                 parts.builder.show_clock()
+            case "expect-block", () if parts.executor.rules.is_dev:
+                parts.builder.show_clock()
+                parts.driver.feed(WorkWaiting())
             case _:
                 raise Rejected(Code.MALFORMED, f"no command {command!r} with {len(arguments)} arguments here")
         await trio.lowlevel.checkpoint()

@@ -5,10 +5,11 @@ fast and share memory; everything that is known lies in `localnet.json`, so othe
 again.
 """
 
+import secrets
 import shutil
 import socket
 import time
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
@@ -16,8 +17,9 @@ from typing import Final
 
 import msgspec
 
+from node.client.rpc import RpcClient
 from node.common.clock import Clock, SystemClock
-from node.common.config import CONFIG_FILE, CONSENSUS_KEY, NODE_KEY, Config, Peer, load, render
+from node.common.config import CONFIG_FILE, CONSENSUS_KEY, NODE_KEY, Config, Peer, load, read_token, render
 from node.common.errors import OperationError
 from node.common.files import write_whole
 from node.common.i18n.message import _
@@ -29,7 +31,7 @@ from node.daemon.consensus.signer import Signer
 from node.devtools.localnet.demo_bank import add_bank
 from node.devtools.localnet.demo_directory import add_directory
 from node.devtools.localnet.demo_genesis import LOAD_MEMBERS_MAX, Operator, demo_phrase
-from node.devtools.localnet.processes import Started, fork_into, is_alive, reap, spawn, stop_all
+from node.devtools.localnet.processes import Started, fork_into, is_alive, is_paused, reap, spawn, stop_all
 from node.devtools.localnet.scenarios import PLAIN, SCENARIOS, Scenario
 from node.wallet.keyring import Keyring
 from protocol.addresses import HRP_TEST, format_address
@@ -61,6 +63,7 @@ class LocalNode(msgspec.Struct):
     gateway_port: int
     daemon: Started | None = None
     gateway: Started | None = None
+    misbehaviour: str = ""
 
     @property
     def url(self) -> str:
@@ -71,6 +74,16 @@ class LocalNode(msgspec.Struct):
     def page(self) -> str:
         """Return the address of the members' page: by name, since passkeys refuse numbers."""
         return f"http://localhost:{self.gateway_port}/"
+
+    @property
+    def token(self) -> str | None:
+        """Return the operator's token, which only a gateway that asks for credentials has."""
+        path = Config(Path(self.home)).token_path
+        return read_token(path) if path.exists() else None
+
+    def connect(self) -> RpcClient:
+        """Connect to its gateway as the operator."""
+        return RpcClient(self.url, self.token)
 
     def status(self, timeout_seconds: float = 2.0) -> Status | None:
         """Ask the daemon how it is; None when it does not answer."""
@@ -233,24 +246,32 @@ class LocalNet:
         """Write what is known, whole."""
         write_whole(self.home / STATE_FILE, msgspec.json.format(msgspec.json.encode(self.state), indent=2))
 
-    def start(self) -> None:
-        """Fork all processes that do not run; the imports happen once, before."""
+    def list_connected(self) -> list[LocalNode]:
+        """List the honest nodes that answer, and are not cut off from most of those that run."""
+        awake = [node for node in self.state.nodes if is_alive(node.daemon) and not is_paused(node.daemon)]
+        found = [(node, node.status(READY_SECONDS)) for node in awake if not node.misbehaviour]
+        return [node for node, status in found if status is not None and 2 * (status.peers + 1) > len(awake)]
+
+    def start(self, names: Sequence[str] = (), misbehaviour: str = "") -> None:
+        """Fork the processes of some nodes, or of all, unless they run; the imports happen once, before."""
         calm_collector()
         from node.gateway.app import run_gateway
 
-        configs = [load(Path(node.home), environ={}) for node in self.state.nodes]
-        for node, config in zip(self.state.nodes, configs, strict=True):
+        nodes = [self.node(name) for name in names] or self.state.nodes
+        configs = [load(Path(node.home), environ={}) for node in nodes]
+        for node, config in zip(nodes, configs, strict=True):
             if not is_alive(node.gateway):
                 node.gateway = fork_into(config.home / "gateway.log", partial(run_gateway, config))
         # The gateways do without what comes now: libp2p, a second and 50 MiB.
         from node.daemon.app import run_node
+        from node.devtools.localnet.byzantine import run_byzantine
 
+        run = partial(run_byzantine, misbehaviour) if misbehaviour else run_node
         calm_collector()  # once, and not in each child, where the walk would also copy every page
-        for node, config in zip(self.state.nodes, configs, strict=True):
+        for node, config in zip(nodes, configs, strict=True):
             if not is_alive(node.daemon):
-                node.daemon = fork_into(
-                    config.home / "node.log", _as_node(config, run_node, self.state.ahead_ms)
-                )
+                node.daemon = fork_into(config.home / "node.log", _as_node(config, run, self.state.ahead_ms))
+                node.misbehaviour = misbehaviour
         self.save()
 
     def restart(self, node: LocalNode) -> None:
@@ -258,6 +279,7 @@ class LocalNet:
         home = Path(node.home)
         if not is_alive(node.daemon):
             node.daemon = spawn(["run", "--home", node.home, "--no-gateway"], home / "node.log")
+            node.misbehaviour = ""
         if not is_alive(node.gateway):
             node.gateway = spawn(["gateway", "--home", node.home], home / "gateway.log")
         self.save()
@@ -375,7 +397,10 @@ def _write_node(
         staff_browser_keys=True,
         peers=peers,
     )
-    write_whole(home / CONFIG_FILE, render(replace(config, **settings)).encode())  # type: ignore[arg-type]
+    config = replace(config, **settings)  # type: ignore[arg-type]
+    write_whole(home / CONFIG_FILE, render(config).encode())
+    if config.gateway_require_credentials:
+        write_whole(config.token_path, secrets.token_urlsafe(32).encode() + b"\n")
     Signer.create(config.guard_path, Keyring(config.keys_path).entry(CONSENSUS_KEY).public_key)
     (home / "genesis.bin").write_bytes(genesis.encode())
 

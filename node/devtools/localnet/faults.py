@@ -1,10 +1,10 @@
-"""Fault injection for a local cluster: kill, pause, partition, and undo each.
+"""Fault injection for a local cluster: kill, pause, partition, misbehave, and undo each.
 
 A cut is made inside the nodes: each drops the frames to and from the named others (test chains only).
 """
 
 import signal
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from pathlib import Path
 
 from node.common.errors import OperationError
@@ -12,7 +12,9 @@ from node.common.i18n.message import _
 from node.common.ipc.messages import Admin
 from node.common.ipc.request import send_request
 from node.devtools.localnet.cluster import LocalNet, LocalNode
-from node.devtools.localnet.processes import Started, send_signal, wait_gone
+from node.devtools.localnet.misbehaviour import check_misbehaviour
+from node.devtools.localnet.processes import Started, is_alive, send_signal, wait_gone
+from node.devtools.localnet.startup import await_answer
 
 
 def kill(node: LocalNode) -> None:
@@ -38,7 +40,8 @@ def cut(net: LocalNet, side: Sequence[LocalNode]) -> None:
     others = [node for node in net.state.nodes if node.name not in names]
     for node in net.state.nodes:
         far = others if node.name in names else list(side)
-        send_request(_socket(node), Admin("cut", tuple(other.node_key for other in far)))
+        if is_alive(node.daemon):
+            send_request(_socket(node), Admin("cut", tuple(other.node_key for other in far)))
 
 
 def heal(net: LocalNet) -> None:
@@ -49,6 +52,26 @@ def heal(net: LocalNet) -> None:
         except OperationError as failure:
             if failure.slug != "ipc.unreachable":
                 raise
+
+
+def misbehave(
+    net: LocalNet,
+    name: str,
+    kind: str,
+    start: Callable[[LocalNet, Sequence[str], str], None] = LocalNet.start,
+) -> None:
+    """Replace the daemon of a node with one that breaks the rules, and wait until it answers.
+
+    Args:
+        start: does what `LocalNet.start` does, for a caller that must not fork.
+
+    Raises:
+        OperationError: localnet.not_running, and those of `check_misbehaviour`.
+    """
+    check_misbehaviour(Path(net.node(name).home), kind)
+    kill(net.node(name))
+    start(net, [name], kind)
+    await_answer(net, net.node(name))
 
 
 def hand_over(node: LocalNode) -> None:

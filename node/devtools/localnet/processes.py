@@ -19,6 +19,8 @@ import msgspec
 
 STOP_SECONDS: Final = 8.0
 _POLL_SECONDS: Final = 0.02
+_children: Final[set[int]] = set()
+"""What was started here and has not been reaped."""
 
 
 class Started(msgspec.Struct, frozen=True):
@@ -34,6 +36,7 @@ def fork_into(log: Path, run: Callable[[], object]) -> Started:
     sys.stderr.flush()
     pid = os.fork()
     if pid:
+        _children.add(pid)
         return Started(pid, _began(pid) or 0)
     code = 1
     try:
@@ -73,6 +76,7 @@ def spawn(arguments: Sequence[str], log: Path, program: str = "node") -> Started
         )
     # The caller waits for it by its id; Popen shall not warn that it still runs.
     child.returncode = 0
+    _children.add(child.pid)
     return Started(child.pid, _began(child.pid) or 0)
 
 
@@ -112,6 +116,15 @@ def stop_all(processes: Sequence[Started], seconds: float = STOP_SECONDS) -> Non
     wait_gone(processes, 2)
 
 
+def kill_all(processes: Sequence[Started]) -> None:
+    """End processes at once, together with whatever they have started."""
+    for process in processes:
+        if send_signal(process, signal.SIGKILL):
+            with suppress(ProcessLookupError):
+                os.killpg(process.pid, signal.SIGKILL)
+    wait_gone(processes, STOP_SECONDS)
+
+
 def wait_gone(processes: Sequence[Started], seconds: float) -> bool:
     """Wait until processes are gone; return whether they are."""
     deadline = time.monotonic() + seconds
@@ -123,13 +136,13 @@ def wait_gone(processes: Sequence[Started], seconds: float) -> bool:
     return True
 
 
-def reap() -> list[int]:
-    """Take note of children that ended; returns their ids."""
-    ended = []
-    with suppress(ChildProcessError):
-        while (pid := os.waitpid(-1, os.WNOHANG)[0]) != 0:
-            ended.append(pid)
-    return ended
+def reap() -> None:
+    """Reap those of our children that have ended. Others are left alone: their owners need the exit codes."""
+    for pid in tuple(_children):
+        with suppress(ChildProcessError):
+            if not os.waitpid(pid, os.WNOHANG)[0]:
+                continue
+        _children.discard(pid)
 
 
 def cpu_seconds(process: Started) -> float:

@@ -56,7 +56,7 @@ class StaffLink(NamedTuple):
 def make_staff_links(net: LocalNet) -> list[StaffLink]:
     """Add a browser key to the account of each officer who lacks it, and return the links with those keys."""
     node, links = net.state.nodes[0], []
-    with closing(RpcClient(node.url)) as client:
+    with closing(node.connect()) as client:
         for office, name in _VILLAGE if net.state.scenario == "village" else _VILLAGE[:1]:
             address, (key, secret) = format_address(demo_address(name), HRP_TEST), _derive_browser_key(name)
             _add_key(net, client, name, key)

@@ -5,16 +5,19 @@ caller; a node refuses to move its clock on any chain but one of development (`h
 
 Rules:
     1. a clock never goes back. 2. the next proposer is told last, so that no node finds its block early. 3. a
-       step waits until every node has a block of that time, and goes on by a second as long as what ran
-       leaves more for the next one, so nothing is half done when it ends. 4. at most `steps_max` steps, so
-       years pass in minutes; then what is due within one step runs at the end of it, still in order.
+       step waits until every node has a block of that time, except those that are cut off or misbehave, and
+       goes on by a second as long as what ran leaves more for the next one, so nothing is half done when it
+       ends. 4. at most `steps_max` steps, so years pass in minutes; then what is due within one step runs at
+       the end of it, still in order.
 """
 
 import time
 from collections.abc import Callable
+from contextlib import closing
 from pathlib import Path
-from typing import Final
+from typing import Any, Final
 
+from node.client.rpc import RpcClient
 from node.common.errors import OperationError
 from node.common.i18n.message import Message, _
 from node.common.i18n.shared_messages import SEE_LOCALNET_STATUS
@@ -23,6 +26,7 @@ from node.common.ipc.request import send_request
 from node.devtools.localnet.cluster import READY_SECONDS, LocalNet, LocalNode
 from node.devtools.localnet.processes import is_alive, is_paused
 from protocol.contracts.lending.outages import MISSED_DAYS_MIN, WAITING_DAYS
+from protocol.contracts.lending.rules import LendingRules
 from protocol.money import SECONDS_PER_DAY
 
 DAY_MS: Final = SECONDS_PER_DAY * 1_000
@@ -35,6 +39,28 @@ FIRST_ROLES: Final = ("leader", "proposer")
 def compute_now_ms(net: LocalNet) -> int:
     """Return the time on the clocks of the nodes, Unix milliseconds."""
     return time.time_ns() // 1_000_000 + net.state.ahead_ms
+
+
+def advance_to(net: LocalNet, target_ms: int, steps: int = 0) -> tuple[int, dict[str, Any]]:
+    """Do `advance`, and ask a node what is due; returns the number of steps and the newest header."""
+    nodes = net.list_connected() or [node for node in net.state.nodes if is_alive(node.daemon)]
+    with closing((nodes or net.state.nodes)[0].connect()) as client:
+
+        def find_due() -> int | None:
+            due = client.call("sched_due")["value"]
+            return int(due[0]["due"]) if due else None
+
+        taken = advance(net, target_ms, find_due, steps, _has_loans_with_outages(client))
+        return taken, client.call("chain_getHeader", block="latest")
+
+
+def _has_loans_with_outages(client: RpcClient) -> bool:
+    """Return whether loans are running under a version of lending that waits after an outage."""
+    versions = {one["contract"]: one["version"] for one in client.call("registry_versions")["value"]}
+    if not LendingRules.among(versions).outages:
+        return False
+    products = [one["product"] for one in client.call("lending_products")["value"]]
+    return any(client.call("lending_total", product=one)["value"]["loans"] for one in products)
 
 
 def advance(
@@ -97,9 +123,12 @@ def _move(net: LocalNet, to_ms: int) -> None:
     answers = [(node, node.status()) for node in net.state.nodes if is_alive(node.daemon)]
     for node, __ in sorted(answers, key=lambda one: one[1] is not None and one[1].role in FIRST_ROLES):
         send_clock_offset(net, node)
-    alive = [node for node, _ in answers]
+    awaited = net.list_connected() or [node for node, _ in answers]
+    if len(awaited) < len(net.state.nodes):  # Idle validators would wait minutes for a proposer that is gone.
+        for node in awaited:
+            send_request(Path(node.home) / "daemon.sock", Admin("expect-block"))
     deadline = time.monotonic() + READY_SECONDS
-    while not all((found := node.status()) is not None and found.time_ms >= to_ms for node in alive):
+    while not all((found := node.status()) is not None and found.time_ms >= to_ms for node in awaited):
         if time.monotonic() > deadline:
             raise _stuck(_("not every node has a block for that time"))
         time.sleep(0.01)

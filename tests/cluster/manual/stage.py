@@ -18,8 +18,9 @@ from node.cli.operator.target_node import client_of
 from node.common.config import Config, find_home, load
 from node.common.failure import Failure
 from node.devtools.localnet.cluster import STATE_FILE, LocalNet
+from node.testing.ports import claim_ports
 from tests.cluster.manual.launch import SHIFTED_CLOCK
-from tests.cluster.real_cluster import claim_ports, own_port, wait_until
+from tests.cluster.real_cluster import own_port, wait_until
 from tests.cluster.transcript import ROOT
 from tests.node.backoffice.notifier.receivers import serve_mail
 from tests.patience import PATIENCE_SECONDS
@@ -126,7 +127,7 @@ class Stage:
             self.exported.setdefault(who, {}).update(zip(names, printed.splitlines(), strict=True))
             return 0, ""
         if command.startswith("coopd localnet up"):
-            command += f" --detach --port {own_port()}"
+            command = f"{command.replace(' --detach', '')} --detach --port {own_port()}"
         if "localnet" in command:
             command = f"unset COOPD_LISTEN_PORT COOPD_GATEWAY_PORT; {command}"
         done = self._run(who, command, self.to_run(who, typed))

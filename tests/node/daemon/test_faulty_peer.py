@@ -13,6 +13,7 @@ from node.daemon.consensus.consensus_keys import OwnKeys
 from node.daemon.net.peer_scoring import POINTS_MAX
 from node.daemon.net.transport import Channel, Frame
 from node.daemon.net.wire import FrameKind, encode_batch, frame
+from node.devtools.localnet.junk import make_arrays, make_forgeries, make_repeats
 from node.store.bootstrap import open_store
 from node.wallet.keyring import Keyring
 from protocol.chain.validators import EngineKind
@@ -20,7 +21,6 @@ from protocol.errors import Code, Rejected
 from protocol.params import BLOCK_BYTES_MAX
 from tests.node.daemon.consensus.test_driver import make_stage
 from tests.node.daemon.test_app import ADA, ASSET, CASHIER, address_of, cluster, lone_node
-from tests.node.junk import make_arrays, make_forgeries, make_repeats
 from tests.protocol.calls import assets
 from tests.protocol.consensus.play import Play
 

@@ -108,7 +108,7 @@ async def _measure(net: LocalNet, leader: LocalNode, how: str, calls: Any, turns
 
 async def _trickle(nodes: list[LocalNode], calls: Any) -> None:
     """Send one transfer every few milliseconds, to one gateway after the other."""
-    connections = [Connection(node.gateway_port) for node in nodes]
+    connections = [Connection(node.gateway_port, node.token) for node in nodes]
     try:
         for connection in itertools.cycle(connections):
             await connection.post(next(calls))

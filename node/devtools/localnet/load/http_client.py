@@ -9,8 +9,9 @@ ATTEMPTS_MAX: Final = 3
 class Connection:
     """Post bodies to the JSON-RPC of a gateway of this machine, one after the other."""
 
-    def __init__(self, port: int) -> None:
+    def __init__(self, port: int, token: str | None = None) -> None:
         self._port = port
+        self._credentials = f"Authorization: Bearer {token}\r\n".encode() if token else b""
         self._streams: tuple[asyncio.StreamReader, asyncio.StreamWriter] | None = None
 
     async def post(self, body: bytes) -> bytes:
@@ -28,7 +29,7 @@ class Connection:
                 reader, writer = self._streams
                 writer.write(
                     b"POST /rpc HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\n"
-                    b"Content-Length: %d\r\n\r\n" % len(body)
+                    b"%sContent-Length: %d\r\n\r\n" % (self._credentials, len(body))
                 )
                 writer.write(body)
                 return await _read_body(reader)

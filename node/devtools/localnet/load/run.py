@@ -193,8 +193,11 @@ class _Load:
     async def run(self) -> LoadReport:
         first = self._net.state.nodes[0]
         url = f"ws://127.0.0.1:{first.gateway_port}/ws"
+        headers = {"Authorization": f"Bearer {first.token}"} if first.token else None
         try:
-            socket = await websockets.connect(url, compression=None, max_size=1 << 24)
+            socket = await websockets.connect(
+                url, additional_headers=headers, compression=None, max_size=1 << 24
+            )
         except OSError as failure:
             raise OperationError(
                 "load.no_gateway",
@@ -212,7 +215,7 @@ class _Load:
             loader_before = time.process_time()
             self._began = self._last_commit = time.perf_counter()
             senders = [
-                self._send(node.gateway_port)
+                self._send(Connection(node.gateway_port, node.token))
                 for node in self._net.state.nodes
                 for _ in range(CONNECTIONS_PER_GATEWAY)
             ]
@@ -223,9 +226,8 @@ class _Load:
             follower.cancel()
         return self._report(before, after, loader)
 
-    async def _send(self, port: int) -> None:
+    async def _send(self, connection: Connection) -> None:
         """Send batch after batch on one connection, as long as there is time and room."""
-        connection = Connection(port)
         try:
             while self._next < len(self._calls) and time.perf_counter() - self._began < self._seconds:
                 if len(self._sent_at) + self._batch > self._outstanding_max:

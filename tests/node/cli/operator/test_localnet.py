@@ -1,11 +1,18 @@
-"""How a person says when a local cluster is founded, and until when its clocks shall go on."""
+"""How a person says when a local cluster is founded and how far its clocks go, and who may misbehave."""
 
 from pathlib import Path
 
 import pytest
+import trio
 
-from node.cli.operator.localnet import format_time, parse_time_ms, up
+from node.cli.operator.localnet import format_time, misbehave, parse_time_ms, up
+from node.common.clock import SystemClock
+from node.common.config import Config
+from node.common.errors import OperationError
 from node.common.failure import Exit, Failure
+from node.devtools.localnet.byzantine import run_byzantine
+from node.devtools.localnet.cluster import LocalNet
+from tests.protocol.founded import Founded
 
 NOW_MS = 1_767_225_600_000  # 2026-01-01 08:00 in a co-op eight hours east
 EAST = 8 * 3_600
@@ -52,3 +59,18 @@ def test_a_cluster_is_not_founded_in_the_past(
         up(founded=text)
     assert (refused.value.what, refused.value.exit_code) == ("No cluster was created.", Exit.USAGE)
     assert why in refused.value.why and not (tmp_path / "ln").exists()
+
+
+def test_the_node_of_a_founded_coop_refuses_to_misbehave(tmp_path, monkeypatch):
+    """It does so when it is named directly, when a cluster lists it, and in the process that would lie."""
+    net = LocalNet.create(tmp_path / "ln", 1, 31_000)
+    config = Config(Path(net.node("n1").home))
+    config.genesis_path.write_bytes(Founded().genesis.encode())
+    for home in (config.home, net.home):
+        monkeypatch.setenv("COOPD_LOCALNET", str(home))
+        with pytest.raises(OperationError) as refused:
+            misbehave("n1", "equivocate")
+        assert refused.value.slug == "localnet.not_development"
+    with pytest.raises(OperationError) as refused:
+        trio.run(run_byzantine, "equivocate", config, SystemClock())
+    assert refused.value.slug == "localnet.not_development" and not config.store_path.exists()

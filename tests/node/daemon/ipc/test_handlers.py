@@ -94,6 +94,11 @@ async def test_no_other_clock_is_moved(is_dev: bool, clock: Clock) -> None:
     assert clock.wall_ms() - before < 86_400_000
 
 
+async def test_a_real_chain_cannot_be_told_to_expect_a_block() -> None:
+    with pytest.raises(Rejected):
+        await NodeHandlers(moving_parts(is_dev=False, clock=SystemClock())).admin("expect-block", ())
+
+
 async def test_a_block_that_a_gateway_doubts_is_looked_at(tmp_path: Path) -> None:
     chain = SmallChain(tmp_path / "store", int(time.time() * 1_000) - 60_000)
     chain.commit()

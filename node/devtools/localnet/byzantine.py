@@ -1,37 +1,25 @@
-"""A validator that breaks the rules on purpose: the real daemon, but for what leaves it. For tests only.
+"""A validator that breaks the rules on purpose: the real daemon, but for what leaves it.
 
-`python -m tests.cluster.byzantine MODE HOME`, where MODE is one of
-
-    equivocate   two contents for each vote and proposal, one to the first peer, the other to the second, and
-                 both to the rest; signed past the guard, which the product has no way to do
-    silent       nothing leaves it, whatever it is
-    lie          proposals with a wrong state root, votes for blocks that nobody made, decisions with forged
-                 certificates, and evidence that convicts nobody
-    snapshot     snapshots of a state that no block has; everything else as it should be
-    junk         once the file HOME/junk names a key of `JUNK`: such frames to its peers, without pause
-
-It reads, executes and commits as any node does, so a test can ask it how the chain looks.
+`misbehaviour.py` lists the kinds. The node reads, executes and commits as any other does, so it can be asked
+how the chain looks. Parts of the daemon are replaced in this process only, so the daemon itself has no switch
+that makes it dishonest.
 """
 
-import subprocess
-import sys
 from dataclasses import replace
-from pathlib import Path
 from typing import Final
 
 import trio
 
-from node.common.config import load
-from node.common.log import set_up
+from node.common.clock import Clock
+from node.common.config import Config
 from node.daemon import app
 from node.daemon.consensus.driver import Driver
 from node.daemon.net.partitions import PartitionableTransport
 from node.daemon.net.transport import Channel, PeerId
 from node.daemon.net.wire import FrameKind, frame
 from node.daemon.sync import snapshot_sync
-from node.devtools.localnet import faults
-from node.devtools.localnet.cluster import LocalNet
-from node.devtools.localnet.processes import Started, _began
+from node.devtools.localnet.junk import JUNK
+from node.devtools.localnet.misbehaviour import check_misbehaviour
 from protocol import crypto
 from protocol.chain.block import assemble_block
 from protocol.chain.certificate import COMMIT_KIND, Certificate, Vote
@@ -49,7 +37,6 @@ from protocol.consensus.messages import (
 from protocol.crypto import SecretKey
 from protocol.sync.snapshot_messages import GetChunk, GetEpochs, GetOffer, Offer, SnapshotMessage
 from protocol.types import BlockId, Hash32, Signature, TimeMs, View
-from tests.node.junk import JUNK
 
 FORGED: Final = Signature(bytes([1]) * 64)
 
@@ -161,7 +148,10 @@ class _Spoiler(snapshot_sync.SnapshotServer):
 
 
 class _Flooder(app.Daemon):
-    """Take part as any node does, and keep the bulk lanes full of junk."""
+    """Take part as any node does, and keep the bulk lanes full of junk.
+
+    A benchmark names another key of `JUNK` in the file `junk`, and leaves it empty until the flood is due.
+    """
 
     async def _listen(self) -> None:
         async with trio.open_nursery() as nursery:
@@ -170,12 +160,13 @@ class _Flooder(app.Daemon):
 
     async def _flood(self) -> None:
         order = trio.Path(self.config.home / "junk")
-        while not await order.exists():
+        while await order.exists() and not await order.read_text():  # noqa: ASYNC110
             await trio.sleep(0.05)
-        for number, data in enumerate(JUNK[await order.read_text()]()):
+        kind = await order.read_text() if await order.exists() else "forgeries"
+        for number, data in enumerate(JUNK[kind]()):
             if len(data) > 1_000 or not number % 100:
                 await trio.lowlevel.checkpoint()
-            while not self.network.broadcast(Channel.BULK, data):
+            while not self.network.broadcast(Channel.BULK, data):  # noqa: ASYNC110
                 await trio.sleep(0.01)
 
 
@@ -187,37 +178,22 @@ def _frame(message: Message) -> bytes:
     return frame(FrameKind.CONSENSUS, encode_message(message))
 
 
-def corrupt(net: LocalNet, name: str, mode: str) -> None:
-    """Start a node of a running cluster anew on its worst behaviour."""
-    node = net.node(name)
-    faults.kill(node)
-    with open(Path(node.home) / "node.log", "ab", buffering=0) as log:
-        child = subprocess.Popen(
-            [sys.executable, "-m", "tests.cluster.byzantine", mode, node.home],
-            stdin=subprocess.DEVNULL,
-            stdout=log,
-            stderr=log,
-            start_new_session=True,
-        )
-    child.returncode = 0
-    node.daemon = Started(child.pid, _began(child.pid) or 0)
-    net.save()
+_REPLACEMENTS: Final = {
+    "equivocate": (app, "Driver", _Equivocator),
+    "lie": (app, "Driver", _Forger),
+    "silent": (app, "PartitionableTransport", _Mute),
+    "snapshot": (snapshot_sync, "SnapshotServer", _Spoiler),
+    "junk": (app, "Daemon", _Flooder),
+}
 
 
-def main(mode: str, home: str) -> None:
-    """Run the node of a data folder, on its worst behaviour."""
-    config = load(Path(home), environ={})
-    set_up(config.log_level, config.log_format)
-    if mode == "silent":
-        vars(app)["PartitionableTransport"] = _Mute
-    elif mode == "junk":
-        vars(app)["Daemon"] = _Flooder
-    elif mode == "snapshot":
-        vars(snapshot_sync)["SnapshotServer"] = _Spoiler
-    else:
-        vars(app)["Driver"] = {"equivocate": _Equivocator, "lie": _Forger}[mode]
-    trio.run(app.run_node, config)
+async def run_byzantine(kind: str, config: Config, clock: Clock) -> None:
+    """Run a node that misbehaves in this process, as `run_node` runs an honest one.
 
-
-if __name__ == "__main__":
-    main(*sys.argv[1:])
+    Raises:
+        OperationError: those of `check_misbehaviour` and of `run_node`.
+    """
+    check_misbehaviour(config.home, kind)
+    module, name, replacement = _REPLACEMENTS[kind]
+    vars(module)[name] = replacement
+    await app.run_node(config, clock)

@@ -1,12 +1,14 @@
-"""What a faulty validator sends without end, for the tests of the daemon and for `scripts/bench liar`."""
+"""What a faulty validator sends without end, as `byzantine.py` does."""
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from itertools import count, repeat
+from typing import Final
 
 from node.daemon.net.wire import FrameKind, encode_batch, frame
 from protocol import codec, crypto
 from protocol.chain.transaction import SCHEME_ECDSA, UNORDERED, Transaction, TxSignature, assemble
 from protocol.consensus.messages import BftStatus, Phase, encode_message
+from protocol.types import Address, EpochNumber, Gas, Hash32, Height, Seconds, View
 
 
 def make_arrays(kind: FrameKind = FrameKind.CONSENSUS) -> Iterator[bytes]:
@@ -21,19 +23,24 @@ def make_arrays(kind: FrameKind = FrameKind.CONSENSUS) -> Iterator[bytes]:
 
 def make_forgeries() -> Iterator[bytes]:
     """Batches of transactions that carry the signature of something else."""
-    key = crypto.SecretKey(b"\1" * 32)
-    signature = TxSignature(0, key.public_key, SCHEME_ECDSA, crypto.sign(key, bytes(32)))
+    key, nothing, payer = crypto.SecretKey(b"\1" * 32), Hash32(bytes(32)), Address(bytes(20))
+    signature = TxSignature(0, key.public_key, SCHEME_ECDSA, crypto.sign(key, nothing))
     for first in count(0, 100):
         txs = [
-            Transaction("x", (bytes(20),), 0, UNORDERED, first + at, 0, 0, 0, ((), ())) for at in range(100)
+            Transaction("x", (payer,), 0, UNORDERED, first + at, Seconds(0), Gas(0), 0, ((), ()))
+            for at in range(100)
         ]
-        yield encode_batch(assemble(tx, bytes(32), (signature,)).raw for tx in txs)
+        yield encode_batch(assemble(tx, nothing, (signature,)).raw for tx in txs)
 
 
 def make_repeats() -> Iterator[bytes]:
     """A valid status, which asks for the first block."""
-    status = BftStatus(0, 1, 0, Phase.PROPOSE, 0, 0, False, None, 0)
+    status = BftStatus(EpochNumber(0), Height(1), View(0), Phase.PROPOSE, 0, 0, False, None, 0)
     return repeat(frame(FrameKind.CONSENSUS, encode_message(status)))
 
 
-JUNK = {"arrays": make_arrays, "forgeries": make_forgeries, "repeats": make_repeats}
+JUNK: Final[dict[str, Callable[[], Iterator[bytes]]]] = {
+    "arrays": make_arrays,
+    "forgeries": make_forgeries,
+    "repeats": make_repeats,
+}

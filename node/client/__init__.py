@@ -17,6 +17,7 @@ if TYPE_CHECKING:
     from node.client.nominees import Nominee, NomineeList
     from node.client.receipt import Receipt
     from node.client.signers import Signer
+    from node.client.statement_row import StatementRow
     from node.client.verify.fork import Fork
     from node.client.verify.statements import ProvenStatement
     from node.common.failure import Failure
@@ -37,6 +38,7 @@ __all__ = [
     "Receipt",
     "Refused",
     "Signer",
+    "StatementRow",
 ]
 
 _MODULES: Final = {
@@ -55,6 +57,7 @@ _MODULES: Final = {
     "Receipt": "node.client.receipt",
     "Refused": "node.client.errors",
     "Signer": "node.client.signers",
+    "StatementRow": "node.client.statement_row",
 }
 
 if not TYPE_CHECKING:  # A type checker that saw this function would accept any name.

@@ -1,6 +1,6 @@
 """An account with its signers, and a transaction that is prepared but not yet signed."""
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Literal, NamedTuple
 
@@ -41,6 +41,8 @@ from protocol.types import Address, PublicKey, Signature, TxId
 if TYPE_CHECKING:
     from node.client.lists.prepared_list import PreparedList
     from node.client.nominees import NomineeList
+    from node.client.payments import Payments
+    from node.client.statement_row import StatementRow
 
 
 class AuthorisedCall(NamedTuple):
@@ -65,6 +67,81 @@ class Account(Reader):
         self.address = address
         self._signers = signers
         self._policy = policy
+        self._payments: Payments | None = None
+
+    def pay(
+        self,
+        payee: Address | str,
+        amount: int,
+        *,
+        reference: str,
+        asset: int = 1,
+        sponsor: Address | None = None,
+    ) -> Receipt:
+        """Pay an amount in minor units once under a reference, and return the verified receipt.
+
+        The ledger remembers the reference permanently. Repeating the call, from any process and through any
+        gateway, pays nothing and returns the first receipt. An attempt that fails does not use the reference.
+
+        Args:
+            payee: An address, as bytes or as text.
+            reference: Up to 16 bytes of text, such as an invoice number, which both statements show. Each
+                payer has one set of references in each asset, for all payees and for payment lists.
+            sponsor: An account that has granted gas to this one, and pays for it.
+
+        Raises:
+            Refused: this attempt has paid nothing. The `slug` is `payment.reference_used` if the reference
+                has paid another payee or amount.
+            Failure: any other error, such as `OutcomeUnknown`. Repeat the same call until it is decided.
+        """
+        from node.client.payments import Payments, make_order
+
+        def submit(call: Value) -> Receipt:
+            return self.prepare(call, sponsor=sponsor).submit(allow_duplicate=True)
+
+        self._payments = self._payments or Payments(self)
+        order = make_order(self.context, self.address, payee, asset, amount, reference)
+        return self._payments.pay(order, submit)
+
+    def follow(self, after: int = 0, *, asset: int = 1, wait: bool = True) -> Iterator["StatementRow"]:
+        """Yield the verified entries of this account's current account, in order and each once.
+
+        When a gateway fails, is behind or is cut off, the next one goes on where it has stopped.
+
+        Args:
+            after: The `sequence` of the last entry that you have processed, or 0 for all entries.
+            wait: Wait for new entries without end, also through outages. Otherwise, end after the newest.
+
+        Raises:
+            Failure: an entry is missing or altered, or no gateway has the account's whole history. Without
+                `wait`, also when no gateway is up to date.
+        """
+        from node.client.follow import Follower
+        from node.client.named_calls import convert_argument
+        from protocol.contracts.ledger.accounts import account_key
+        from protocol.contracts.ledger.chart import Chart
+        from protocol.vm.kinds import ASSET, Integer
+
+        convert_argument(self.context, Integer("sequence", 0, (1 << 48) - 2), after, "after")
+        convert_argument(self.context, ASSET, asset, "asset")
+        account = account_key(self.address, Chart.FREE_BALANCE, asset)
+        return Follower(self.context, account, after).follow(wait=wait)
+
+    def build_call(self, method: str, /, **arguments: Any) -> Value:
+        """Return a call of a contract's method, such as `assets.transfer`, for `prepare`.
+
+        Args:
+            arguments: By the names of the contract reference, with `from_` for `from`. The account that
+                acts is this one by default, and an optional argument is None. Amounts are minor units.
+                Addresses, memos, references and named values may be text, and other bytes 0x-hex. A record
+                is a dictionary, and a stored program is a list of calls.
+
+        Raises:
+            Failure: there is no such method, or an argument does not fit it.
+        """
+        from node.client.named_calls import build_call
+
+        return build_call(self.context, self.address, method, arguments)
 
     def prepare(
         self,
@@ -76,7 +153,7 @@ class Account(Reader):
         """Simulate calls as one atomic transaction, and work out its gas and its fee. Nothing is signed.
 
         Args:
-            calls: Each is made by the `instruction` method of a contract's method, or by `authorise`.
+            calls: Each is made by `build_call`, or by `authorise`.
             sponsor: An account that has granted gas to this one, and pays for it.
             gas_limit: Use this limit and skip the simulation. A failure then shows in `Prepared.submit`.
             cosigners: Officers who approve the calls by signing the same transaction. A gateway that shows

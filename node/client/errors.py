@@ -4,7 +4,7 @@ from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from typing import TYPE_CHECKING
 
-from node.common.failure import Exit, Failure, slug_of
+from node.common.failure import Exit, Failure
 from node.common.i18n.message import Message, _, join_messages
 from node.common.i18n.shared_messages import NOTHING_SIGNED
 from protocol.addresses import format_tx_id
@@ -30,7 +30,6 @@ class Refused(Failure):
         super().__init__(failure.what, failure.why, failure.do, failure.label, failure.exit_code)
         number = failure.label.rpartition(" ")[0].removeprefix("E")
         self.code = int(number) if number.isdecimal() else None
-        self.slug = slug_of(failure)
         self.rule = None if reason is None else reason.rule
         self.limit = None if reason is None else reason.limit
         self.actual = None if reason is None else reason.actual

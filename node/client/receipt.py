@@ -19,7 +19,7 @@ class Receipt:
         height: The height of the block.
         is_ok: Whether the calls took effect. Only `verify_receipt` returns the receipt of a failure.
         gas: The gas that was used.
-        results: One value for each call. The `read` method of a contract's method names its fields.
+        results: One value for each call. A record is a tuple, in the order of the contract reference.
         events: The events that the calls emitted.
         signers: The operators who certified the block. It is empty if the client does not verify.
         file: The saved receipt with its proof, or None without a profile directory.

@@ -135,6 +135,15 @@ class RpcClient:
                 self._spare = None
             raise
 
+    def switch_gateway(self) -> bool:
+        """Send later calls to the next gateway; returns False if they start again with the first one."""
+        if self._spare is None:
+            self._spare = self.find_spare()
+        elif not self._spare.switch_gateway():
+            self._spare.close()
+            self._spare = None
+        return self._spare is not None
+
     @property
     def is_signed_in(self) -> bool:
         """Return whether the gateway in use is shown a member's proof."""

@@ -38,6 +38,7 @@ class Failure(Exception):
         why: The cause, with its values.
         do: What to do about it.
         label: The number and the name of the error, as in `E1210 ledger.funds`.
+        slug: The name of the error, such as `ledger.funds`, which never changes.
         exit_code: The exit code with which a command ends after it.
         is_applied_unknown: Whether a transaction may have taken effect all the same.
         is_final: The gateway has shown that the submitted transaction was never executed and never will be.
@@ -59,6 +60,7 @@ class Failure(Exception):
         self.why = why
         self.do = do
         self.label = label
+        self.slug = slug_of(self)
         self.exit_code = exit_code
         self.is_applied_unknown = is_applied_unknown
         self.is_final = False

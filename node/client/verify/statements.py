@@ -20,7 +20,14 @@ from node.client.verify.receipts import check_form_known, make_bundle, verify_bu
 from node.common.failure import Exit, Failure
 from node.common.i18n.message import _
 from node.common.journal.model import Asset
-from node.common.journal.postings import Posting, asset_of, check_statement, read_record
+from node.common.journal.postings import (
+    NO_RECORD,
+    AccountRecord,
+    Posting,
+    asset_of,
+    check_statement,
+    read_record,
+)
 from protocol.addresses import format_address
 from protocol.chain.block import Header
 from protocol.chain.receipt import RECEIPT_BYTES_MAX, Receipt
@@ -50,6 +57,7 @@ class ProvenStatement:
         header: The header of the block.
         signers: The operators who certified the block.
         receipt_ids: By height and index, the receipts that have a memo, as the gateway claims.
+        record: The certified `balance`, and the `sequence` number of the last entry.
     """
 
     account: bytes
@@ -58,6 +66,7 @@ class ProvenStatement:
     header: Header
     signers: tuple[str, ...]
     receipt_ids: Mapping[tuple[int, int], str]
+    record: AccountRecord
 
 
 def fetch_page(client: RpcClient, method: str, **params: Any) -> Any:
@@ -100,33 +109,39 @@ def open_pages(client: RpcClient, account: bytes, hrp: str) -> Callable[..., Any
 
 
 def fetch_statement(
-    client: RpcClient, account: bytes, hrp: str, epochs: EpochChain, pages: Callable[..., Any] | None = None
+    client: RpcClient,
+    account: bytes,
+    hrp: str,
+    epochs: EpochChain,
+    pages: Callable[..., Any] | None = None,
+    known: AccountRecord = NO_RECORD,
 ) -> ProvenStatement:
     """Fetch an account's whole journal and check it here.
 
     Args:
         pages: the call that answers with its pages, if not the usual one.
+        known: the record of an earlier statement. Only the rows after it are fetched and returned.
 
     Raises:
         Failure: the node does not answer, or the epochs do not follow from genesis.
         Rejected: BAD_PROOF, MALFORMED.
     """
     ask = partial(pages or open_pages(client, account, hrp), limit=PAGE_ROWS)
-    page = ask(prove=True)
+    page = ask(prove=True, first=known.sequence + 1)
     header, value, signers = check_record_proof(page.get("proof"), ACCOUNT.prefix + account, epochs)
     record, asset = read_record(account, value), _check_asset(page.get("assetProof"), account, epochs)
-    rows = list(page["rows"])
-    while len(rows) < record.sequence and (more := ask(first=len(rows) + 1)["rows"]):
+    rows, count = list(page["rows"]), max(0, record.sequence - known.sequence)
+    while len(rows) < count and (more := ask(first=known.sequence + len(rows) + 1)["rows"]):
         rows += more
-    del rows[record.sequence :]
+    del rows[count:]
     raws = [parse_hex(str(row["raw"]), JOURNAL_ROW_BYTES_MAX) for row in rows]
-    postings = tuple(map(add_value_day, check_statement(account, raws, record), rows))
+    postings = tuple(map(add_value_day, check_statement(account, raws, record, known), rows))
     receipt_ids = {
         (posting.height, posting.index): str(row["receipt"])
         for posting, row in zip(postings, rows, strict=True)
         if row.get("receipt")
     }
-    return ProvenStatement(account, asset, postings, header, signers, receipt_ids)
+    return ProvenStatement(account, asset, postings, header, signers, receipt_ids, record)
 
 
 def add_value_day(posting: Posting, row: Mapping[str, Any]) -> Posting:

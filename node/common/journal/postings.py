@@ -89,6 +89,10 @@ class AccountRecord:
     flags: int
 
 
+NO_RECORD: Final = AccountRecord(0, 0, NO_ROWS, 0)
+"""An account before its first row."""
+
+
 def decode_posting(account: bytes, sequence: int, raw: bytes) -> Posting:
     """Decode a journal row.
 
@@ -118,7 +122,7 @@ def read_record(account: bytes, value: bytes | None) -> AccountRecord:
         Rejected: MALFORMED, NOT_CANONICAL.
     """
     if value is None:
-        return AccountRecord(0, 0, NO_ROWS, 0)
+        return NO_RECORD
     fields = Reader(codec.decode(value, STATE_VALUE_BYTES_MAX), "account", 8)
     fields.uint(16)
     flags = fields.uint(8)
@@ -132,20 +136,25 @@ def roll(rolled: bytes, raw: bytes) -> bytes:
     return crypto.digest(Domain.JOURNAL, rolled, raw)
 
 
-def check_statement(account: bytes, raws: Sequence[bytes], record: AccountRecord) -> tuple[Posting, ...]:
+def check_statement(
+    account: bytes, raws: Sequence[bytes], record: AccountRecord, known: AccountRecord = NO_RECORD
+) -> tuple[Posting, ...]:
     """Check that rows are the whole journal of an account whose record is proven, and return them decoded.
 
     Rules: 1. they are as many as the record says, and their rolling hash is its. 2. each balance follows from
         the one before, and the last is the record's.
 
+    Args:
+        known: an earlier record that has been checked. The rows are then only those after it.
+
     Raises:
         Rejected: BAD_PROOF, or what decoding raises.
     """
-    if len(raws) != record.sequence:
-        raise Rejected(Code.BAD_PROOF, f"statement: {len(raws)} rows, the state proves {record.sequence}")
-    rolled, balance = NO_ROWS, 0
+    if (count := known.sequence + len(raws)) != record.sequence:
+        raise Rejected(Code.BAD_PROOF, f"statement: {count} rows, the state proves {record.sequence}")
+    rolled, balance = known.rolled, known.balance
     postings = []
-    for sequence, raw in enumerate(raws, 1):
+    for sequence, raw in enumerate(raws, known.sequence + 1):
         rolled = roll(rolled, raw)
         posting = decode_posting(account, sequence, raw)
         balance += posting.signed

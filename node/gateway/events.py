@@ -4,22 +4,35 @@ A cursor is `height.index` of the last event that was received; reading goes on 
 is queued: a follower that is slow reads later from the store, so no event is ever dropped. Subscriptions and
 polling use the same reading.
 
-Topics: `blocks` (filter `ids`: with ids of transactions and jobs), `txs` (jobs too; filter `address`,
-`contract`), `account:<address>`, `evidence` (who was convicted, and of what), `migration` (changes of epoch
-and upgrades of contracts, when they are decided or called off; and every epoch, at the seal before it).
+Topics: `blocks`, `txs` (jobs too), `account:<address>` (the same for one account, with its entries),
+`evidence` (who was convicted, and of what), `migration` (changes of epoch and upgrades of contracts, when
+they are decided or called off; and every epoch, at the seal before it). `event_forms.py` has their forms.
 """
 
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass
-from itertools import count
-from typing import Any, Final, Self, TypeAlias
+from heapq import merge
+from itertools import count, groupby
+from operator import attrgetter
+from typing import Final, NamedTuple, Self, TypeAlias
 
 import msgspec
 
 from node.client.json_values import parse_network_address, to_hex
 from node.common.i18n.message import _
 from node.common.rpc_errors import RpcFailure
+from node.gateway.account_rows import Row, walk_rows, write_rows
+from node.gateway.event_forms import (
+    BlockEvent,
+    EpochEvent,
+    EvidenceEvent,
+    JobEvent,
+    MigrationEvent,
+    PostingEvent,
+    TopicEvent,
+    TxEvent,
+)
 from node.gateway.json_text import write_json
 from node.gateway.redaction import find_own_part
 from node.gateway.schemas import event_form, find_job, header_form, memo_text, program_form
@@ -51,14 +64,16 @@ MIGRATION_EVENTS: Final = frozenset(
     for event in (EpochDecided, EpochCancelled, UpgradeDecided, UpgradeCancelled)
 )
 _CURSOR: Final = re.compile(r"([0-9]{1,15})\.([0-9]{1,10})", re.ASCII)
+_CONTRACT_NUMBER: Final = re.compile(r"[0-9]{1,5}", re.ASCII)
 
 
 class EventFilter(msgspec.Struct, forbid_unknown_fields=True, frozen=True):
     """Narrow a topic.
 
     Args:
-        address: txs: only those that name this account.
-        contract: txs: only those that call this contract, such as `assets`.
+        address: txs: only those that concern this account, which is the same as the topic `account`.
+        contract: txs and account: only those that call this contract, or in which it posts to the account.
+            It is a name, such as `assets`, or a number.
         ids: blocks: with the ids of their transactions.
     """
 
@@ -80,28 +95,55 @@ class Cursor:
 
 @dataclass(frozen=True, slots=True)
 class Topic:
-    """A topic that is known, with its filter."""
+    """A topic that is known, with its filter.
+
+    Args:
+        contracts: the name and the number of the filter's contract, since an event may show either.
+    """
 
     name: str
     address: Address | None
     filter: EventFilter
+    contracts: frozenset[str] = frozenset()
+
+    def admits(self, contracts: set[str]) -> bool:
+        """Return whether the filter lets an event of some contracts pass."""
+        return not self.contracts or not self.contracts.isdisjoint(contracts)
 
 
 def parse_topic(name: str, wanted: EventFilter | None, facts: ChainFacts) -> Topic:
     """Read the name of a topic.
 
     Raises:
-        RpcFailure: chain.no_topic.
+        RpcFailure: chain.no_topic, rpc.bad_params.
         Rejected: BAD_ADDRESS.
     """
     wanted = wanted or EventFilter()
     address = parse_network_address(wanted.address, facts.hrp) if wanted.address else None
+    contracts = _parse_contract(wanted.contract, facts) if wanted.contract else frozenset[str]()
     if name in ("blocks", "txs", "evidence", "migration"):
-        return Topic(name, address, wanted)
-    kind, _, text = name.partition(":")
-    if kind == "account" and text:
-        return Topic("account", parse_network_address(text, facts.hrp), wanted)
-    raise RpcFailure("chain.no_topic", topic=name[:64])
+        return Topic(name, address, wanted, contracts)
+    kind, __, text = name.partition(":")
+    if kind != "account" or not text:
+        raise RpcFailure("chain.no_topic", topic=name[:64])
+    account = parse_network_address(text, facts.hrp)
+    if address not in (None, account):
+        raise RpcFailure("rpc.bad_params", detail=_("the filter names another account than the topic"))
+    return Topic("account", account, wanted, contracts)
+
+
+def _parse_contract(text: str, facts: ChainFacts) -> frozenset[str]:
+    """Return the name and number of a contract. A gateway may lack a plugin, so any number is accepted."""
+    numbers = {"kernel": 0} | {one.name: one.id for one in (*facts.registry.contracts, *facts.registry.newer)}
+    if text not in numbers and not _CONTRACT_NUMBER.fullmatch(text):
+        detail = _(
+            "the filter names no contract: {name} is not one of {names}",
+            name=text[:40],
+            names=", ".join(sorted(numbers)),
+        )
+        raise RpcFailure("rpc.bad_params", detail=detail)
+    number = numbers[text] if text in numbers else int(text)
+    return frozenset({str(number), *[name for name in numbers if numbers[name] == number]})
 
 
 def decode_cursor(text: str) -> Cursor:
@@ -153,7 +195,7 @@ class Reading:
     def __init__(
         self, call: Call, topic: Topic, after: Cursor, viewer: Address | None, limit: int = EVENTS_MAX
     ) -> None:
-        if topic.name == "account":
+        if topic.name in ("account", "txs") and topic.address is not None:
             self._steps = _account_events(call, topic, after, viewer)
         else:
             self._steps = _block_events(call.store, call.facts, topic, after, call.height)
@@ -182,7 +224,7 @@ class Reading:
         raise StopAsyncIteration
 
 
-_Steps: TypeAlias = Iterator[tuple[Cursor, dict[str, Any] | None]]
+_Steps: TypeAlias = Iterator[tuple[Cursor, TopicEvent | None]]
 """Every place that was looked at, with the event that is there, if it is one of the topic."""
 
 
@@ -193,10 +235,10 @@ def _block_events(store: Store, facts: ChainFacts, topic: Topic, after: Cursor, 
             continue  # genesis has none
         if topic.name == "blocks":
             if after < Cursor(height, 0):
-                event: dict[str, Any] = {"type": "block", "header": header_form(header)}
+                event = BlockEvent(header_form(header))
                 if topic.filter.ids:
-                    event["ids"] = [to_hex(tx_id) for tx_id in store.tx_ids(height)]
-                    event["jobs"] = [to_hex(run_id) for run_id in store.run_ids(height)]
+                    event.ids = [to_hex(tx_id) for tx_id in store.tx_ids(height)]
+                    event.jobs = [to_hex(run_id) for run_id in store.run_ids(height)]
                 yield Cursor(height, 0), event
             continue
         if topic.name == "evidence":
@@ -217,15 +259,14 @@ def _evidence_events(store: Store, after: Cursor, height: int) -> _Steps:
         record = store.epoch(evidence.epoch)
         place = None if record is None else record.index_of(evidence.accused)
         assert record is not None and place is not None, "a block convicts whom nobody knows"
-        event = {
-            "type": "evidence",
-            "operator": record.validators[place].operator,
-            "consensusKey": to_hex(evidence.accused),
-            "kind": evidence.kind.name.lower(),
-            "epoch": evidence.epoch,
-            "height": evidence.height,
-            "evidence": to_hex(evidence.compute_hash()),
-        }
+        event = EvidenceEvent(
+            record.validators[place].operator,
+            to_hex(evidence.accused),
+            evidence.kind.name.lower(),
+            evidence.epoch,
+            evidence.height,
+            to_hex(evidence.compute_hash()),
+        )
         yield Cursor(height, index), event
 
 
@@ -237,19 +278,15 @@ def _migration_events(store: Store, facts: ChainFacts, after: Cursor, height: in
             for event in receipt.events
             if (event.contract, event.event) in MIGRATION_EVENTS
         ]
-        yield cursor, {"type": "migration", "id": to_hex(receipt.tx_id), "events": told} if told else None
+        yield cursor, MigrationEvent(to_hex(receipt.tx_id), told) if told else None
 
 
-def _epoch_event(store: Store, seal_height: int) -> dict[str, Any]:
+def _epoch_event(store: Store, seal_height: int) -> EpochEvent:
     record = store.epoch_at(seal_height + 1)
-    return {
-        "type": "epoch",
-        "epoch": record.number,
-        "protocol": record.engine.name.lower(),
-        "sinceHeight": record.first_height,
-        "operators": [validator.operator for validator in record.validators],
-        "decidedBy": to_hex(record.decided_by),
-    }
+    operators = [validator.operator for validator in record.validators]
+    return EpochEvent(
+        record.number, record.engine.name.lower(), record.first_height, operators, to_hex(record.decided_by)
+    )
 
 
 def _receipts_behind(store: Store, after: Cursor, height: int) -> Iterator[tuple[Cursor, bytes]]:
@@ -265,35 +302,75 @@ def _receipts_behind(store: Store, after: Cursor, height: int) -> Iterator[tuple
 
 def _tx_events(store: Store, facts: ChainFacts, topic: Topic, after: Cursor, height: int) -> _Steps:
     for cursor, receipt_bytes in _receipts_behind(store, after, height):
-        place = TxPlace(Height(height), cursor.index, decode_receipt(receipt_bytes).tx_id)
-        event, addresses, contracts = _tx_event(store, facts, place, receipt_bytes)
-        is_wanted = (topic.address is None or topic.address in addresses) and (
-            not topic.filter.contract or topic.filter.contract in contracts
-        )
-        yield cursor, event if is_wanted else None
+        receipt = decode_receipt(receipt_bytes)
+        event, contracts = _tx_event(store, facts, receipt, is_job=cursor.index >= JOB_INDEX_FIRST)
+        yield cursor, event if topic.admits(contracts) else None
 
 
 def _account_events(call: Call, topic: Topic, after: Cursor, viewer: Address | None) -> _Steps:
-    """Walk an account's transactions by stretches of the chain, shorter ones where there are many."""
+    """Walk the transactions of an account and its entries together, since either can lack the other."""
     assert topic.address is not None
-    store, head, low, span = call.store, call.height, after, STRETCH_BLOCKS
+    entries = (
+        _Stop(Cursor(height, index), None, rows)
+        for height, index, rows in walk_rows(call, topic.address, after.height + (after.index == INDEX_MAX))
+        if Cursor(height, index) > after
+    )
+    cursor_of = attrgetter("cursor")
+    stops = merge(_walk_places(call, topic.address, after), entries, key=cursor_of)
+    for cursor, group in groupby(stops, cursor_of):
+        together = list(group)
+        place, rows = together[0].place, together[-1].rows
+        # The hundreds of a posting code are the number of its contract, and a plugin posts under its number.
+        contracts = {str(number) for row in rows for number in (row.posting.code // 100, row.posting.code)}
+        event = None
+        if place is not None:
+            event, called = _show_own_part(call, place, viewer)
+            contracts |= called
+        if (event is None and not rows) or not topic.admits(contracts):
+            yield cursor, None
+        elif event is None:
+            yield cursor, PostingEvent(cursor.index, write_rows(call, rows))
+        else:
+            event.rows = write_rows(call, rows)
+            yield cursor, event
+
+
+class _Stop(NamedTuple):
+    """A transaction of an account, or the entries of one. With neither, it only says how far a walk came."""
+
+    cursor: Cursor
+    place: TxPlace | None
+    rows: list[Row]
+
+
+def _walk_places(call: Call, address: Address, after: Cursor) -> Iterator[_Stop]:
+    """Walk an account's transactions by stretches of the chain, shorter ones where there are many."""
+    head, low, span = call.height, after, STRETCH_BLOCKS
     while low < Cursor(head, INDEX_MAX):
         top = min(head, low.height + span)
-        places = _find_between(store, topic.address, low, top)
+        places = _find_between(call.store, address, low, top)
         if places is None:
             span = (top - low.height) // 2
-            yield low, None
-            continue
-        for place in places:
-            found = store.receipt(place.tx_id)
-            assert found is not None, "an indexed transaction has a receipt"
-            event = _tx_event(store, call.facts, place, found[2])[0]
-            if viewer and (own := find_own_part(call, viewer, decode_receipt(found[2]))):
-                event |= {"events": own.events, "legs": own.legs}
-                event |= {} if place.is_job else {"actors": [], "program": [], "memo": ""}
-            yield Cursor(place.height, place.index), event
-        low, span = Cursor(top, INDEX_MAX), 2 * span
-        yield low, None
+        else:
+            yield from (_Stop(Cursor(place.height, place.index), place, []) for place in places)
+            low, span = Cursor(top, INDEX_MAX), 2 * span
+        yield _Stop(low, None, [])
+
+
+def _show_own_part(call: Call, place: TxPlace, viewer: Address | None) -> tuple[TxEvent | JobEvent, set[str]]:
+    """Return what a viewer sees of a transaction or job, and the contracts that it shows."""
+    found = call.store.receipt(place.tx_id)
+    assert found is not None, "an indexed transaction has a receipt"
+    receipt = decode_receipt(found[2])
+    event, contracts = _tx_event(call.store, call.facts, receipt, is_job=place.is_job)
+    own = find_own_part(call, viewer, receipt)
+    if own is None:
+        event.events = [event_form(one, call.facts) for one in receipt.events]
+        return event, contracts
+    event.events, event.legs = own.events, own.legs
+    if isinstance(event, TxEvent):
+        event.actors, event.program, event.memo = [], [], ""
+    return event, {one.contract for one in own.events}
 
 
 def _find_between(store: Store, address: Address, low: Cursor, top: int) -> list[TxPlace] | None:
@@ -315,40 +392,18 @@ def _find_between(store: Store, address: Address, low: Cursor, top: int) -> list
 
 
 def _tx_event(
-    store: Store, facts: ChainFacts, place: TxPlace, receipt_bytes: bytes
-) -> tuple[dict[str, Any], set[Address], set[str]]:
-    receipt = decode_receipt(receipt_bytes)
-    if place.is_job:
-        return _run_event(facts, receipt)
-    found = store.transaction(place.tx_id)
+    store: Store, facts: ChainFacts, receipt: Receipt, *, is_job: bool
+) -> tuple[TxEvent | JobEvent, set[str]]:
+    """Return the event of a transaction with the contracts that it calls, or of a job with those it ran."""
+    result = (to_hex(receipt.tx_id), receipt.index, receipt.is_ok, receipt.code)
+    if is_job:
+        job, owner = find_job(receipt)
+        events = [event_form(event, facts) for event in receipt.events]
+        run = JobEvent(*result, job, None if owner is None else format_address(owner, facts.hrp), events)
+        return run, {event.contract for event in events}
+    found = store.transaction(receipt.tx_id)
     assert found is not None, "an indexed transaction is in its block"
     tx = decode_signed(found[2], facts.genesis_hash).tx
     actors = [format_address(actor, facts.hrp) for actor in tx.actors]
     program = program_form(tx.program, actors, facts)
-    event = {
-        "type": "tx",
-        "id": to_hex(place.tx_id),
-        "index": place.index,
-        "ok": receipt.is_ok,
-        "code": receipt.code,
-        "actors": actors,
-        "program": program,
-        "memo": memo_text(tx.memo),
-    }
-    return event, set(tx.actors), {call.contract for call in program}
-
-
-def _run_event(facts: ChainFacts, receipt: Receipt) -> tuple[dict[str, Any], set[Address], set[str]]:
-    job, owner = find_job(receipt)
-    said = [event_form(event, facts) for event in receipt.events]
-    event = {
-        "type": "job",
-        "id": to_hex(receipt.tx_id),
-        "index": receipt.index,
-        "ok": receipt.is_ok,
-        "code": receipt.code,
-        "job": job,
-        "owner": None if owner is None else format_address(owner, facts.hrp),
-        "events": said,
-    }
-    return event, set() if owner is None else {owner}, {one.contract for one in said}
+    return TxEvent(*result, actors, program, memo_text(tx.memo)), {call.contract for call in program}

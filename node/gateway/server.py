@@ -306,7 +306,8 @@ class Web:
             return caller
         query = request.query_params
         try:
-            wanted = EventFilter(query.get("address", ""), query.get("contract", ""), "ids" in query)
+            has_ids = query.get("ids", "false").lower() not in ("false", "0")
+            wanted = EventFilter(query.get("address", ""), query.get("contract", ""), has_ids)
             topic = parse_topic(query.get("topic", ""), wanted, self._service.facts)
             check_topic(self._service.open_call(caller), topic)
             cursor = request.headers.get("last-event-id") or query.get("from")

@@ -1,10 +1,11 @@
 """The table of all methods of a gateway: the explicit ones, and the queries of the chain's contracts."""
 
-from typing import Any
+from typing import Any, cast
 
 import msgspec
 
 from node.gateway.dispatch import Method, NoParams
+from node.gateway.event_forms import TopicEvent
 from node.gateway.events import EventFilter, Reading, parse_cursor, parse_topic
 from node.gateway.methods import (
     approvals,
@@ -79,7 +80,7 @@ class EventItem(Form):
 
     cursor: str
     height: int
-    event: Any
+    event: TopicEvent
 
 
 class EventPage(Form):
@@ -95,7 +96,8 @@ async def get_events(call: Call, params: EventsParams) -> EventPage:
     topic = parse_topic(params.topic, params.filter, call.facts)
     after = parse_cursor(params.cursor, call.height, call.store.base())
     page = Reading(call, topic, after, check_topic(call, topic), params.limit)
-    items = [EventItem(str(cursor), cursor.height, event) async for cursor, event in page]
+    # Each event is JSON text already, so that its size is counted while the page is read.
+    items = [EventItem(str(at), at.height, cast(TopicEvent, event)) async for at, event in page]
     return EventPage(items, str(page.reached), page.is_end)
 
 

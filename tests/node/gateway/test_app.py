@@ -202,11 +202,11 @@ def test_events_are_paged_without_a_gap(gateway: Any) -> None:
     assert cursors("blocks", "0.0") == ["1.0", "2.0", "3.0"]
     assert cursors("txs", "0.0") == ["2.0", "2.1", "3.0"]
     assert cursors("txs", "2.0") == ["2.1", "3.0"]
-    assert cursors("txs", "0.0", filter={"address": CY}) == ["3.0"]
     assert cursors("txs", "0.0", filter={"contract": "assets"}) == ["2.0", "2.1"]
     # Two senders paid in block 2; which of them stands first, the parent's id decides.
     first, *rest = cursors(f"account:{CY}", "0.0")
     assert first in ("2.0", "2.1") and rest == cursors(f"account:{CY}", first) == ["3.0"]
+    assert cursors("txs", "0.0", filter={"address": CY}) == [first, "3.0"]
     page = gateway.call("coop_getEvents", topic="blocks", cursor="1.0", filter={"ids": True})
     assert [len(item["event"]["ids"]) for item in page["items"]] == [2, 1]
     assert gateway.call("coop_getEvents", topic="weather")["code"] == 1005

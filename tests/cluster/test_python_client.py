@@ -77,7 +77,7 @@ def test_the_example_pays_once_although_the_answer_is_lost(
     Keyring(profile / "keys").save("ada", demo_key("ada"), PASSPHRASE)
     ada, bo = (format_address(demo_address(name), HRP_MAIN) for name in ("ada", "bo"))
     example = re.findall(r"```python\n(.*?)```", PAGE.read_text(), re.DOTALL)[0]
-    assert set(re.findall(r"(?m)^from (node\.\w+)", example)) == {"node.client", "node.wallet"}
+    assert set(re.findall(r"(?m)^from (\w+\.\w+)", example)) == {"node.client", "node.wallet"}
     url, sent = f"http://127.0.0.1:{port}", list[str]()
 
     with running(home), losing_proxy(port, sent) as proxy:
@@ -86,8 +86,12 @@ def test_the_example_pays_once_although_the_answer_is_lost(
             coop("--as", "wema", "--yes", "cash", "in", address, "100", f"slip {slip}", home=home / "coop")
         own = {name: value for name, value in os.environ.items() if not name.startswith("COOP")}
         command = [sys.executable, "-c", example + LIST_MODULES, proxy, str(profile), bo]
-        done = subprocess.run(command, env=own | {"PASSPHRASE": PASSPHRASE}, capture_output=True, text=True)
-        assert done.returncode == 0, done.stderr
+        lost, done, again = (
+            subprocess.run(command, env=own | {"PASSPHRASE": PASSPHRASE}, capture_output=True, text=True)
+            for _ in range(3)
+        )
+        assert lost.stderr.startswith("Undecided: rpc.unreachable"), lost.stderr
+        assert done.returncode == again.returncode == 0, done.stderr + again.stderr
         with Client.connect(url, profile=profile) as client:
             with pytest.raises(Failure) as refused:
                 client.query("assets_balance", address=bo, asset=1)
@@ -96,6 +100,6 @@ def test_the_example_pays_once_although_the_answer_is_lost(
             assert [posting.signed for posting in statement.postings] == [10_000, 2_500]
             assert client.list_pending() == [] and len(set(sent)) == 1
 
-    described, lost, paid, modules = done.stdout.splitlines()
-    assert "25.00 KES" in described and lost.startswith("No answer") and paid.startswith("Paid in block")
+    paid, modules = again.stdout.splitlines()
+    assert paid.startswith("Paid in block") and done.stdout.startswith(paid)
     assert not {"cyclopts", "lmdb", "libp2p", "node.cli"} & set(modules.split())

@@ -10,15 +10,16 @@ from collections import OrderedDict
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
-from functools import cached_property, partial
+from functools import cached_property, lru_cache, partial
 from pathlib import Path
 from typing import Any, Final
 
 from node.backoffice.audit.access_log import ReadLog
-from node.backoffice.audit.populations import Listed, Moment
+from node.backoffice.audit.populations import Listed
 from node.backoffice.audit.sampling import Population
 from node.backoffice.controls.trail import Trail
 from node.backoffice.loans.arrears import ArrearsIndex
+from node.backoffice.risk.past_balances import Moment
 from node.client.json_values import parse_network_address, to_hex
 from node.common.commit import find_commit
 from node.common.fault_reports import FaultReports
@@ -54,6 +55,8 @@ from protocol.vm.view import StateReader, View
 SUBMITTED_KEPT_MAX: Final = 20_000
 """Transactions remembered by the gateway through which they came, so that `tx_get` can say `pending`."""
 SUBMITTED_KEPT_BYTES_MAX: Final = 8 * 1024 * 1024
+_format_recent: Final = lru_cache(4_096)(format_address)
+"""Lists name the same officers in every row, and the checksum of an address is slow to compute."""
 UNJUDGED_BYTES_MAX: Final = 192 * 1024
 """Transactions that wait for the daemon's verdict, some 800 payments. Beyond, a batch sends one at a time."""
 TAKEN: Final = (Code.OK, Code.EXISTS)
@@ -356,7 +359,7 @@ class Call:
 
     def name(self, address: Address) -> str:
         """Write an address of this chain."""
-        return format_address(address, self.facts.hrp)
+        return _format_recent(address, self.facts.hrp)
 
     def now(self) -> Seconds:
         """Return the time on the chain: this machine's, unless clocks of development were moved ahead."""

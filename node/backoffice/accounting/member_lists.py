@@ -10,7 +10,8 @@ from typing import Final, TypeAlias
 
 from node.backoffice.accounting.source import Source, refuse
 from node.backoffice.disclosure import compute_year_numbers, load_year_secret
-from node.backoffice.loans.loan_book import LoanBook, read_loan_book
+from node.backoffice.loans.loan_book import LoanBook
+from node.backoffice.risk.past_balances import Moment, PastBalances
 from node.backoffice.surplus.allocation import compute_list
 from node.backoffice.surplus.balances import Year
 from node.client.exports.report_table import Cell, Column, Table, make_columns
@@ -67,21 +68,30 @@ def tabulate_balances(source: Source) -> Table:
 
 
 def sum_balances(source: Source, loans: LoanBook | None = None) -> dict[int, Counter[int]]:
-    """Return each member's amounts at the end of the last day, by their places in `BALANCE_CLASSES`."""
-    day, saver_of = source.last_day, make_saver_finder(source)
+    """Return each member's amounts at the end of the last day, by their places in `BALANCE_CLASSES`.
+
+    Args:
+        loans: the loan book of that day, if its amounts are the ones to be added up.
+    """
+    books, day, saver_of = source.books, source.last_day, make_saver_finder(source)
+    books.check_journal(day)
+    balances = PastBalances(books, source.peek, source.asset, Moment(day, books.find_height(day + 1) - 1))
     held: dict[int, Counter[int]] = defaultdict(Counter)
-    for name in source.walk_accounts(*BALANCE_CLASSES):
+    for name, balance in balances.walk(BALANCE_CLASSES):
         is_own = name.class_ in (Chart.FREE_BALANCE, Chart.OWED_BY_MEMBERS)
-        is_listed = is_own or name.owner in (savings.ADDRESS_OF, shares.ADDRESS_OF)
-        if is_listed and (balance := source.find_balance(name.key, day)):
+        if is_own or name.owner in (savings.ADDRESS_OF, shares.ADDRESS_OF):
             if is_own:
                 member = source.member_of.get(name.owner, NOBODY)
             else:
                 member = saver_of(name.key) if name.owner == savings.ADDRESS_OF else name.sub
             held[member][BALANCE_CLASSES.index(name.class_)] += balance
-    for row in (loans or read_loan_book(source.books, source.asset, day)).rows:
-        if row.amounts.principal or row.amounts.advance:
-            held[row.member].update({_LOANS_AT: row.amounts.principal, _LOANS_AT + 1: row.amounts.advance})
+    if loans is None:
+        owed = [(one.member, one.principal, one.advance) for one in balances.walk_loans()]
+    else:
+        owed = [(row.member, row.amounts.principal, row.amounts.advance) for row in loans.rows]
+    for member, principal, advance in owed:
+        if principal or advance:
+            held[member].update({_LOANS_AT: principal, _LOANS_AT + 1: advance})
     return held
 
 

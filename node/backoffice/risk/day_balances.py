@@ -185,12 +185,15 @@ class Books:
         return {account_class: Sums(*sides) for account_class, sides in sums.items()}
 
     def walk_back(self, account: bytes) -> Iterator[Posting]:
-        """Walk the postings of an account that this node has, newest first."""
-        before = read_record(account, self.state.get(ACCOUNT.prefix + account)).sequence + 1
-        while rows := self.store.journal(account, before, _PAGE_ROWS):
+        """Walk the postings of an account that this node has, newest first.
+
+        Most callers want only the newest, so it begins with one row and reads ever larger pages.
+        """
+        before, size = read_record(account, self.state.get(ACCOUNT.prefix + account)).sequence + 1, 1
+        while before > 1 and (rows := self.store.journal(account, before, size)):
             self.pulse()
             yield from (decode_posting(account, row.sequence, row.row) for row in rows)
-            before = rows[-1].sequence
+            before, size = rows[-1].sequence, min(4 * size, _PAGE_ROWS)
 
     def check_journal(self, day: int) -> None:
         """Check that this node has all journal rows after a day.

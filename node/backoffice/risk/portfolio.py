@@ -209,7 +209,7 @@ class PastLoans:
             self._next, self._is_begun = next(self._postings, None), True
         while self._next is not None and self._next.time >= self._books.find_midnight(day + 1):
             if self._next.code == PostingCode.BROUGHT_IN:
-                raise _brought_in(day, self._books.find_day(self._next.height))
+                raise refuse_before_import(day, self._books.find_day(self._next.height))
             moved[int.from_bytes(self._next.ref, "big")] -= self._next.signed
             self._next = next(self._postings, None)
         while self._ends and -self._ends[0][0] > day:
@@ -272,6 +272,7 @@ def _read_history(view: View, loan: int, product: Product) -> _History:
     return _History(arrears, end)
 
 
-def _brought_in(day: int, opening_day: int) -> NoJournal:
+def refuse_before_import(day: int, opening_day: int) -> NoJournal:
+    """Return the error for a day before the loans of the previous system came in."""
     why = _("the loans were imported from the previous system on {day}.", day=format_day(opening_day))
     return NoJournal(day, why, opening_day)

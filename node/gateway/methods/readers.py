@@ -8,8 +8,10 @@ from typing import Annotated, Any, Final
 import msgspec
 
 from node.backoffice.audit.access_log import TOKEN_HOLDER, ReadLog
-from node.backoffice.audit.populations import BroughtInLater, Moment, list_population
+from node.backoffice.audit.populations import list_population
 from node.backoffice.audit.sampling import Draw, Population
+from node.backoffice.risk.day_balances import NoJournal
+from node.backoffice.risk.past_balances import Moment
 from node.client.json_values import to_hex
 from node.common.rpc_errors import RpcFailure
 from node.gateway.dispatch import Method
@@ -72,7 +74,7 @@ async def list_holdings(call: Call, params: HoldingsParams) -> Holdings:
     if wanted not in kept:
         try:
             listed = await asyncio.to_thread(list_population, call.store, *wanted)
-        except BroughtInLater:
+        except NoJournal:
             raise RpcFailure("reader.unknown_day", day=params.day) from None
         kept.clear()  # the newest one is kept for its further pages
         kept[wanted] = listed

@@ -9,7 +9,8 @@ import msgspec
 
 from node.backoffice.audit import sampling
 from node.backoffice.audit.access_log import TOKEN_HOLDER, Reading, ReadLog
-from node.backoffice.audit.populations import BroughtInLater, list_population
+from node.backoffice.audit.populations import list_population
+from node.backoffice.risk.day_balances import NoJournal
 from node.client.json_values import from_hex
 from node.common.i18n.message import _
 from node.common.journal.model import Days
@@ -196,7 +197,7 @@ async def draw_sample(call: Call, params: SampleParams) -> DrawnSample:
     def make() -> SampleResult:
         try:
             rows = {one.row: one for one in list_population(call.store, draw.of, params.asset, moment).rows}
-        except BroughtInLater:
+        except NoJournal:
             raise RpcFailure("reader.unknown_day", day=draw.day) from None
         amounts = {number: one.amount for number, one in rows.items()}
         hits, __ = sampling.draw_rows(seed, amounts, draw)

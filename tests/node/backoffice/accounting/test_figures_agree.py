@@ -14,12 +14,15 @@ from node.backoffice.accounting import control_accounts
 from node.backoffice.accounting.checklist import list_missing
 from node.backoffice.accounting.control_accounts import compare_on
 from node.backoffice.accounting.member_lists import sum_balances
-from node.backoffice.audit.populations import Moment, list_population
+from node.backoffice.accounting.source import Options, open_source
+from node.backoffice.audit.populations import list_population
 from node.backoffice.loans.loan_book import LoanAmounts, read_loan_book
 from node.backoffice.risk.day_balances import Books
+from node.backoffice.risk.past_balances import Moment, PastBalances
 from node.backoffice.terms.products import LOAN, SAVINGS
 from node.cli.operator.export import write_books
 from node.common.failure import Failure
+from node.common.journal.model import IN_ENGLISH, Days
 from node.gateway.methods import readers
 from node.gateway.methods.staff import dashboard, long_reports
 from protocol.contracts.bank.records import Target, TargetKind, get_linked
@@ -294,6 +297,21 @@ def test_the_auditors_populations_add_up_to_the_balance_sheet(town, monkeypatch)
     go_to(coop, "2027-01-07")
     assert [sum_holdings(town, of) for of in classes] == read_sheet() != sheet
     assert [sum_holdings(town, of, seed_height) for of in classes] == sheet, "a sample never changes"
+
+
+def test_the_members_past_balances_are_those_of_each_account_and_of_the_loan_book(town):
+    post_december(town.coop)
+    go_to(town.coop, "2027-01-06")
+    post(town.coop, 500_000_00, TargetKind.LOAN, 3, "2026-12-28")
+    for day in map(day_of, ("2026-09-14", "2026-10-20", "2026-12-30", YEAR_END, "2027-01-05", "2027-01-06")):
+        with open_source(
+            town.chain.store, IN_ENGLISH, lambda _, day=day: Days(None, day), Options()
+        ) as source:
+            books, classes = source.books, (2010, 2020, 3010)
+            past = PastBalances(books, source.peek, 1, Moment(day, books.find_height(day + 1) - 1))
+            singly = [(name, source.find_balance(name.key, day)) for name in source.walk_accounts(*classes)]
+            assert list(past.walk(classes)) == [one for one in singly if one[1]]
+            assert sum_balances(source) == sum_balances(source, read_loan_book(books, 1, day))
 
 
 def test_a_loans_adjustment_in_the_general_ledger_names_the_loan(town):

@@ -1,4 +1,4 @@
-"""The gateway's thread for oversight: walks of loans and of the journal stay out of the loop that serves."""
+"""The gateway's threads for oversight: walks of loans and of the journal stay out of the loop that serves."""
 
 import asyncio
 from collections.abc import Callable, Hashable
@@ -24,7 +24,7 @@ SCRAPE_WAIT_SECONDS: Final = 2
 """For which /metrics waits; then it has the indicators of the look before."""
 
 REPORTS_KEPT_MAX: Final = 4
-"""Long reports that are being made, or are kept for their further pages."""
+"""Long reports that are being made or are kept for their further pages, and as many short ones."""
 REPORT_KEPT_SECONDS: Final = 600
 
 T = TypeVar("T")
@@ -40,14 +40,48 @@ class IndicatorSnapshot:
     is_young: bool
 
 
+class _ReportQueue:
+    """Reports that one thread makes in turn, and that are kept for their further pages."""
+
+    def __init__(self, name: str) -> None:
+        self.thread = ThreadPoolExecutor(1, name)
+        self._reports: dict[Hashable, Future[Any]] = {}
+
+    async def make(self, key: Hashable, work: Callable[[], T], wait_seconds: float) -> T | None:
+        if key not in self._reports:
+            self._make_room()
+            self._reports[key] = self.thread.submit(work)
+            asyncio.get_running_loop().call_later(REPORT_KEPT_SECONDS, self._forget, key)
+        coming = asyncio.wrap_future(self._reports[key])
+        # Whoever waits may leave first, and asyncio would log a failure that nobody has taken.
+        coming.add_done_callback(lambda done: done.cancelled() or done.exception())
+        await asyncio.wait([coming], timeout=wait_seconds)
+        if coming.done() and coming.exception() is not None:
+            self._reports.pop(key, None)
+        return coming.result() if coming.done() else None
+
+    def _forget(self, key: Hashable) -> None:
+        """Forget a report after a while, since it may hold names. One that is still being made stays."""
+        if key in self._reports and not self._reports[key].done():
+            asyncio.get_running_loop().call_later(REPORT_KEPT_SECONDS, self._forget, key)
+        else:
+            self._reports.pop(key, None)
+
+    def _make_room(self) -> None:
+        if len(self._reports) >= REPORTS_KEPT_MAX:
+            oldest = next((key for key, one in self._reports.items() if one.done()), None)
+            if oldest is None:
+                raise RpcFailure("report.busy")
+            del self._reports[oldest]
+
+
 class ReportWorker:
     """Read the books for one caller after the other."""
 
     def __init__(self, store: Store, home: Path) -> None:
         self._store, self._home, self._is_closed = store, home, False
         self._thread = ThreadPoolExecutor(1, "lookout")
-        self._report_thread = ThreadPoolExecutor(1, "reports")
-        self._reports: dict[Hashable, Future[Any]] = {}
+        self._long_reports, self._short_reports = _ReportQueue("reports"), _ReportQueue("short-reports")
         self._watchers: dict[int, Watcher] = {}
         self._year_ends: dict[tuple[int, int], tuple[object, tuple[Stated, Stated]]] = {}
         self._reading: dict[tuple[int, int], Future[tuple[Figures, int]]] = {}
@@ -77,46 +111,27 @@ class ReportWorker:
             coming = self._reading[asset, year] = self._thread.submit(self._open, work)
         return await asyncio.shield(asyncio.wrap_future(coming))
 
-    async def make_report(self, key: Hashable, work: Callable[[], T], wait_seconds: float) -> T | None:
-        """Return a long report, or None while it is being made; it is made once for all who ask by its key.
+    async def make_report(
+        self, key: Hashable, work: Callable[[], T], wait_seconds: float, *, is_short: bool = False
+    ) -> T | None:
+        """Return a report, or None while it is being made; it is made once for all who ask by its key.
 
-        It has a thread of its own, so that the indicators never wait for it. A failure is raised, and not
-        kept.
+        The indicators never wait for a report, nor does a short report for a long one. A failure is raised,
+        and not kept.
+
+        Args:
+            is_short: it reads totals or single accounts, and not every member, loan or entry.
 
         Raises:
             RpcFailure: report.busy.
         """
-        if key not in self._reports:
-            self._make_room()
-            self._reports[key] = self._report_thread.submit(work)
-            asyncio.get_running_loop().call_later(REPORT_KEPT_SECONDS, self._forget, key)
-        coming = asyncio.wrap_future(self._reports[key])
-        # Whoever waits may leave first, and asyncio would log a failure that nobody has taken.
-        coming.add_done_callback(lambda done: done.cancelled() or done.exception())
-        await asyncio.wait([coming], timeout=wait_seconds)
-        if coming.done() and coming.exception() is not None:
-            self._reports.pop(key, None)
-        return coming.result() if coming.done() else None
-
-    def _forget(self, key: Hashable) -> None:
-        """Forget a report after a while, since it may hold names. One that is still being made stays."""
-        if key in self._reports and not self._reports[key].done():
-            asyncio.get_running_loop().call_later(REPORT_KEPT_SECONDS, self._forget, key)
-        else:
-            self._reports.pop(key, None)
-
-    def _make_room(self) -> None:
-        if len(self._reports) >= REPORTS_KEPT_MAX:
-            oldest = next((key for key, one in self._reports.items() if one.done()), None)
-            if oldest is None:
-                raise RpcFailure("report.busy")
-            del self._reports[oldest]
+        return await (self._short_reports if is_short else self._long_reports).make(key, work, wait_seconds)
 
     def close(self) -> None:
         """End what runs; then the store may be closed."""
         self._is_closed = True
-        self._thread.shutdown(cancel_futures=True)
-        self._report_thread.shutdown(cancel_futures=True)
+        for thread in (self._thread, self._long_reports.thread, self._short_reports.thread):
+            thread.shutdown(cancel_futures=True)
 
     def _open(self, work: Callable[[Books], T]) -> T:
         with self._store.view() as state:

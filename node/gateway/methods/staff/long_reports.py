@@ -1,6 +1,6 @@
 """What the methods that read the books share: opening them, and waiting for a report that takes long.
 
-A long report is made on the report worker's thread. If it is not ready soon, the answer has only a ticket,
+A long report is made on a thread of the report worker. If it is not ready soon, the answer has only a ticket,
 with which the caller asks again. The same ticket gets further pages of the same report.
 """
 
@@ -57,12 +57,13 @@ def open_books(call: Call, asset: int) -> Iterator[Books]:
 
 
 async def await_report(
-    call: Call, params: TicketParams, key: Hashable, work: Callable[[], T]
+    call: Call, params: TicketParams, key: Hashable, work: Callable[[], T], *, is_short: bool = False
 ) -> tuple[int, T | None]:
     """Return the ticket of a report, and the report unless it is still being made.
 
     Args:
         key: tells apart the reports of one currency and language.
+        is_short: as for `ReportWorker.make_report`.
 
     Raises:
         RpcFailure: report.refused, report.busy.
@@ -70,4 +71,6 @@ async def await_report(
     ticket = call.height if params.ticket is None else min(params.ticket, call.height)
     with refusing():
         name = (key, params.asset, call.language, ticket)
-        return ticket, await call.service.report_worker.make_report(name, work, REPORT_WAIT_SECONDS)
+        return ticket, await call.service.report_worker.make_report(
+            name, work, REPORT_WAIT_SECONDS, is_short=is_short
+        )

@@ -45,6 +45,9 @@ REPORT_MOVES_MAX: Final = 200_000
 """Entries in a journal or a ledger that a gateway makes; `coopd export` has no such limit."""
 REPORT_PAGE_ROWS_MAX: Final = 10_000
 
+_SHORT_REPORTS: Final = ("trial-balance", "results", "balance-sheet", "statement")
+"""They read totals or one account, and do not wait behind the lists of all members, loans or entries."""
+
 ReportName: TypeAlias = Literal[
     "journal",
     "ledger",
@@ -164,7 +167,9 @@ async def get_report(call: Call, params: ReportPageParams) -> ReportPage:
         with _open(call, days, options) as source:
             return show_table(source, _find_table(params)(source))
 
-    ticket, table = await await_report(call, params, ("screen", *_identify(params)), make)
+    ticket, table = await await_report(
+        call, params, ("screen", *_identify(params)), make, is_short=params.report in _SHORT_REPORTS
+    )
     if table is None:
         return ReportPage(ticket, None)
     ordered = await asyncio.to_thread(table.sort, params.sort, is_descending=params.is_descending)
@@ -202,7 +207,13 @@ async def export_report(call: Call, params: ReportFileParams) -> ReportFile:
         assert isinstance(content, bytes), "it is a workbook"
         return base64.b64encode(content).decode(), list(filter(None, members))
 
-    ticket, made = await await_report(call, params, ("file", params.names, *_identify(params)), make)
+    ticket, made = await await_report(
+        call,
+        params,
+        ("file", params.names, *_identify(params)),
+        make,
+        is_short=params.report in _SHORT_REPORTS,
+    )
     if made is None:
         return ReportFile(ticket, None)
     await log_reading(call, "staff_exportReport", made[1])

@@ -1,5 +1,7 @@
 """RPC methods for connectors, for the officers who watch them, and for members who want a payment prompt."""
 
+from bisect import bisect_left
+from functools import cached_property
 from typing import Annotated, Any, Final, Literal
 
 import msgspec
@@ -39,7 +41,9 @@ from protocol.contracts.bank.connector_records import CONNECTORS, SENT_PAYOUTS, 
 from protocol.contracts.bank.connectors import list_held
 from protocol.contracts.bank.payout_records import (
     BY_OWNER,
+    PAYOUT_COUNTER,
     PAYOUTS,
+    REQUEST_SECONDS,
     Payout,
     PayoutState,
     get_payout,
@@ -53,7 +57,7 @@ from protocol.contracts.bank.targets import HANDLERS
 from protocol.contracts.bank.unreconciled import compute_room
 from protocol.contracts.members.records import COUNTER as MEMBER_COUNTER
 from protocol.contracts.members.records import find_by_account
-from protocol.money import compute_day
+from protocol.money import compute_day, compute_midnight
 from protocol.types import Address
 from protocol.vm.view import View
 
@@ -150,14 +154,38 @@ def _find_phone(files: Files | None, payout: Payout) -> str:
     return signed[0].number if signed else ""
 
 
-def _is_left_to_officers(call: Call, view: View, account: int, payout: Payout) -> bool:
-    """Return whether a request needs an approval, because too many of its member's pay-outs have failed."""
-    if payout.state != PayoutState.REQUESTED:
-        return False
-    reconciled, offset = find_reconciled_day(view, account), call.facts.genesis.utc_offset_seconds
-    own = (get_payout(view, number) for __, number in PAYOUTS.scan_index(view, BY_OWNER, payout.owner))
-    failed = [one for one in own if one.state == PayoutState.FAILED and one.account == account]
-    return sum(compute_day(one.changed, offset) > reconciled for one in failed) >= FAILED_PAYOUTS_MAX
+class _RecentFailures:
+    """The pay-outs of an account that have failed since its last statement.
+
+    A request expires, so one that is older than that statement by more than its life was sent before it. Such
+    pay-outs are not read, however many a member has had.
+    """
+
+    def __init__(self, call: Call, view: View, account: int) -> None:
+        self._view, self._account, self._counts = view, account, dict[Address, int]()
+        self._offset = call.facts.genesis.utc_offset_seconds
+
+    def is_left_to_officers(self, payout: Payout) -> bool:
+        """Return whether a request needs an approval, because too many of its member's pay-outs failed."""
+        if payout.state != PayoutState.REQUESTED:
+            return False
+        if (owner := payout.owner) not in self._counts:
+            recent = PAYOUTS.scan_index(self._view, BY_OWNER, owner, after=(self._older,))
+            own = [get_payout(self._view, number) for __, number in recent]
+            failed = [one for one in own if one.state == PayoutState.FAILED and one.account == self._account]
+            self._counts[owner] = sum(one.changed >= self._since for one in failed)
+        return self._counts[owner] >= FAILED_PAYOUTS_MAX
+
+    @cached_property
+    def _since(self) -> int:
+        return compute_midnight(find_reconciled_day(self._view, self._account) + 1, self._offset)
+
+    @cached_property
+    def _older(self) -> int:
+        """Return the number of the newest pay-out that is too old to count, or 0."""
+        numbers = range(1, PAYOUT_COUNTER.get_count(self._view, "payouts") + 1)
+        earliest = self._since - REQUEST_SECONDS
+        return bisect_left(numbers, earliest, key=lambda number: get_payout(self._view, number).requested)
 
 
 def _list_payouts(
@@ -165,7 +193,7 @@ def _list_payouts(
 ) -> list[tuple[Address, ConnectorPayout]]:
     """List what a connector has sent and what it may send, each with the account of its member."""
     files, sent, ready = call.service.directory.open_files(view), [], list[tuple[Address, ConnectorPayout]]()
-    chain = call.facts.genesis_hash
+    chain, failures = call.facts.genesis_hash, _RecentFailures(call, view, account)
 
     def describe(
         number: int, payout: Payout, state: Literal["ready", "sent", "unknown"], claim: str
@@ -191,7 +219,7 @@ def _list_payouts(
             and payout.account in (0, account)
             and payout.amount <= compute_sending_limit(payout, terms, sent_today)
             and is_payable(view, payout, terms, call.now())
-            and not _is_left_to_officers(call, view, account, payout)
+            and not failures.is_left_to_officers(payout)
         ):
             ready.append((payout.owner, describe(number, payout, "ready", "")))
     return [*sent, *ready]

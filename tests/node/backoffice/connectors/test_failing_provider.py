@@ -10,7 +10,11 @@ from node.backoffice.connectors.runner import _POLL_PAUSES_MAX
 from node.backoffice.connectors.work import FAILED_PAYOUTS_MAX
 from node.common.outages import compute_retry_delay
 from node.common.service_health import CONNECTOR_FAILING_SECONDS, list_connector_warnings
+from node.gateway.methods import connectors
+from protocol.contracts.bank.payout_records import REQUEST_SECONDS
+from protocol.contracts.bank.records import get_linked
 from protocol.contracts.bank.references import format_reference
+from protocol.vm.view import View
 from tests.node.backoffice.connectors.daraja import B2C, PULL, STATUS, Plan
 from tests.node.backoffice.connectors.mobile_money_day import (
     BOOKKEEPER,
@@ -202,6 +206,24 @@ def test_a_member_whose_pay_outs_keep_failing_leaves_the_limits_to_the_others(ma
     import_statement(machine.town, lines)
     settle(machine)
     assert state_of(coop, payouts[1]) == "paid"
+
+
+def test_a_members_old_pay_outs_are_not_read_again_for_each_request(machine, monkeypatch):
+    coop, read, real = machine.town.coop, [], connectors.get_payout
+    old = []
+    for _ in range(FAILED_PAYOUTS_MAX + 3):
+        old.append(withdraw(coop, 33, "10"))
+        settle(machine)
+    coop.wait(REQUEST_SECONDS + 2 * DAY)
+    monkeypatch.setattr(connectors, "find_reconciled_day", lambda view, account: coop.today - 1)
+    waiting = [withdraw(coop, 33, "10"), withdraw(coop, 33, "20")]
+    monkeypatch.setattr(
+        connectors, "get_payout", lambda view, number: read.append(number) or real(view, number)
+    )
+    call, view = machine.town.gateway.service.open_call(None), View(coop.state)
+    listed = connectors._list_payouts(call, view, PAYBILL, get_linked(view, PAYBILL).terms, 0)
+    assert [one.payout for _, one in listed] == waiting
+    assert not {*old[:4]} & {*read} and len(read) <= len(waiting) + (len(old) + len(waiting)).bit_length()
 
 
 @pytest.mark.parametrize(

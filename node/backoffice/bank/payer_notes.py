@@ -10,11 +10,12 @@ from typing import Final
 
 import msgspec
 
-from node.backoffice.bank.pieces import Piece
+from node.backoffice.bank.pieces import Piece, refuse_statement
 from node.backoffice.bank.posted import find_entry, find_moved_item
 from node.backoffice.directory.drafts import Draft, draft_document
 from node.backoffice.directory.items import ATTACHMENT_BYTES_MAX, Document
 from node.backoffice.directory.reading import Files, find_document
+from node.common.i18n.message import _
 from protocol.contracts.bank.records import BATCHES, FILES_MAX, STATEMENTS, Item, Target
 from protocol.contracts.directory.records import COOP, EntryKind
 from protocol.crypto import sha256
@@ -68,7 +69,11 @@ def make_note(key: bytes, piece: Piece, target: Target | None = None, original: 
 
 
 def draft_notes(notes: Iterable[PayerNote]) -> Draft:
-    """Draft the attachments for some notes. What does not fit into eight is left out."""
+    """Draft the attachments for some notes.
+
+    Raises:
+        RpcFailure: statement.refused: they do not fit into the attachments that a batch can name.
+    """
     pages = [bytearray()]
     for note in notes:
         if note.party or note.party_account or note.text or note.assigned or note.receipt:
@@ -77,7 +82,13 @@ def draft_notes(notes: Iterable[PayerNote]) -> Draft:
                 pages.append(bytearray())
             pages[-1] += line
     body = Document(TOPIC, name="payers.jsonl", media_type="application/octet-stream")
-    kept = [bytes(page) for page in pages[: FILES_MAX - STATEMENT_FILES_MAX] if page]
+    kept = [bytes(page) for page in pages if page]
+    if len(kept) > FILES_MAX - STATEMENT_FILES_MAX:
+        text = _(
+            "The statement has too many unmatched entries to keep their details. Import a shorter period "
+            "first, by giving an earlier last day (--until)"
+        )
+        raise refuse_statement("unmatched", text)
     return sum([draft_document(None, EntryKind.ATTACHMENT, body, page) for page in kept], Draft())
 
 

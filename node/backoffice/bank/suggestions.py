@@ -98,14 +98,17 @@ def _walk_members(note: PayerNote, payers: Payers) -> Iterator[tuple[Target, str
         if parse_reference(mistyped) is None:
             references += filter(None, map(parse_reference, _list_slips(mistyped)))
     yield from [(reference.target, "reference") for reference in references]
-    phones = payers.list_by_phone(note.party_account) or payers.list_by_masked_phone(note.party_account)
-    members = {
-        "account": payers.list_by_account(note.party_account),
-        "phone": phones,
-        "name": payers.list_by_name(note.party),
-        "number": [int(found[1] or found[2]) for found in _MEMBER_NUMBER.finditer(note.text)],
-    }
-    for reason, numbers in members.items():
+    masked = dict(islice(payers.walk_by_masked_phone(note.party_account, note.party), SUGGESTIONS_MAX))
+    # In a large co-op many phone numbers end alike, and those must not crowd out a name or a member number.
+    likely = [member for member, has_name in masked.items() if has_name or len(masked) < SUGGESTIONS_MAX]
+    members = (
+        ("account", payers.list_by_account(note.party_account)),
+        ("phone", payers.list_by_phone(note.party_account) or likely),
+        ("name", payers.list_by_name(note.party)),
+        ("number", [int(found[1] or found[2]) for found in _MEMBER_NUMBER.finditer(note.text)]),
+        ("phone", list(masked)),
+    )
+    for reason, numbers in members:
         yield from [(Target(TargetKind.MEMBER, number), reason) for number in numbers]
 
 

@@ -1,16 +1,88 @@
 """A till's day by receipts. The journal can have several postings for one receipt or its reversal."""
 
+from bisect import bisect_left
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from itertools import groupby
+from typing import NamedTuple
 
-from node.backoffice.counter.journal import Books, place_of
+from node.backoffice.counter.journal import Books, Place, place_of
 from node.client.exports.descriptions import CODES
 from node.common.i18n.message import Message, _
 from node.common.journal.postings import Posting
-from protocol.contracts.assets.receipts import ReceiptState, get_receipt
-from protocol.contracts.ledger.chart import PostingCode
-from protocol.contracts.teller.records import get_value_day
+from protocol.contracts.assets.receipts import RECEIPTS, ReceiptId, ReceiptState, count_receipts, get_receipt
+from protocol.contracts.ledger.accounts import account_key
+from protocol.contracts.ledger.chart import Chart, PostingCode
+from protocol.contracts.teller.records import DEBITS, Debit, get_value_day
+from protocol.types import Address
+from protocol.vm.view import View
+
+
+class Transfer(NamedTuple):
+    """A transfer that has a receipt of a till, but moves no cash."""
+
+    receipt: ReceiptId
+    debit: Debit
+
+
+class DayPage(NamedTuple):
+    """Some of a till's entries of a day, newest first.
+
+    Args:
+        total: the day's postings and transfers, by which pages are counted.
+        older: how many of them come after this page.
+    """
+
+    entries: list[Posting | Transfer]
+    total: int
+    older: int
+
+
+def load_page(books: Books, teller: Address, asset: int, day: int, skip: int, limit: int) -> DayPage:
+    """Load a page of a day. A reversal is on the page of its newest posting, with all of its amount.
+
+    Cost: the postings up to the end of the page, and a record for each withdrawal or transfer of the day.
+    """
+    till, transfers = account_key(teller, Chart.CASH, asset), _list_transfers(books, teller, asset, day)
+    first, end = books.find_day(till, day), books.find_day(till, day + 1)
+    postings = books.load(till, max(first, end - skip - limit), end - 1)
+    merged: list[Posting | Transfer] = [*postings, *transfers]
+    page, total = sorted(merged, key=_find_place)[::-1][skip : skip + limit], end - first + len(transfers)
+    whole: dict[int, Posting] = {}
+    for one in page:
+        if isinstance(one, Posting):
+            is_reversal = one.code == PostingCode.CASH_REVERSED
+            legs = books.load_at(till, place_of(one)) if is_reversal else [one]
+            whole |= {joined.sequence: joined for joined in join_reversals(legs)}
+    entries = [whole.get(one.sequence) if isinstance(one, Posting) else one for one in page]
+    return DayPage([one for one in entries if one is not None], total, max(0, total - skip - limit))
+
+
+def _find_place(entry: Posting | Transfer) -> Place:
+    return place_of(entry) if isinstance(entry, Posting) else (entry.debit.height, entry.debit.index)
+
+
+def _list_transfers(books: Books, teller: Address, asset: int, day: int) -> list[Transfer]:
+    numbers, base, found = find_receipts(books.view, teller, asset, day), books.store.base(), []
+    for key, debit in DEBITS.scan(books.view, teller, asset, start=DEBITS.key(teller, asset, numbers.start)):
+        if (number := DEBITS.parts(key)[2]) not in numbers:
+            break
+        if not debit.is_withdrawal and debit.height > base:
+            found.append(Transfer(ReceiptId(teller, asset, number), debit))
+    return found
+
+
+def find_receipts(view: View, teller: Address, asset: int, day: int) -> range:
+    """Return the numbers of the receipts that a till issued on a day, without reading them all."""
+    end = count_receipts(view, teller, asset) + 1
+
+    def find_next(number: int) -> tuple[int, int]:
+        """Return the day and the number of the first receipt from a number on."""
+        later = RECEIPTS.scan(view, teller, asset, start=RECEIPTS.key(teller, asset, number))
+        return next(((row.day, RECEIPTS.parts(key)[2]) for key, row in later), (day + 1, end))
+
+    first, after = (find_next(bisect_left(range(end), (one, 0), key=find_next))[1] for one in (day, day + 1))
+    return range(first, after)
 
 
 def join_reversals(postings: Iterable[Posting]) -> Iterator[Posting]:

@@ -179,6 +179,11 @@ class SearchIndex:
         digits = read_phone(text)
         return self._find_exact(_PHONE, digits[-PHONE_KEY_DIGITS:]) if digits else []
 
+    def find_phone_ending(self, digits: str) -> list[Address]:
+        """Return who has a phone number that ends with some digits."""
+        ending = re.compile(f"\t{_PHONE}[0-9]*{digits}\t")
+        return _read_accounts(filter(ending.search, self._scan(f"{digits}\t")))
+
     def find_id(self, text: str) -> list[Address]:
         """Return who has an ID number; spaces, dashes and case do not count."""
         return self._find_exact(_ID, plain_number(text)) if _CODE.fullmatch(text) else []

@@ -95,7 +95,8 @@ def test_a_deposit_keeps_its_receipt_number_through_its_second_count_and_its_rev
     assert len(entries["items"]) < ENTRIES_MAX and entries["leftOut"] == 0
     monkeypatch.setattr(till, "ENTRIES_MAX", 1)
     entries = read(town, "teller", "staff_listTillEntries", officer=teller, teller=teller)
-    assert ([one["amount"] for one in entries["items"]], entries["leftOut"]) == (["-500000"], 1)
+    assert ([one["amount"] for one in entries["items"]], entries["leftOut"]) == (["-3000000"], 1)
+    assert read(town, "teller", "staff_listTillEntries", officer=teller, teller=teller, skip=1)["items"] == []
 
 
 def test_files_are_for_staff_and_a_till_for_its_teller_and_those_who_check_it(town):

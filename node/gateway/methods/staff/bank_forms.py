@@ -117,6 +117,6 @@ def write_suggestion(call: Call, view: View, item: Item, suggestion: Suggestion)
     )
 
 
-def open_payers(call: Call, view: View, index: SearchIndex) -> Payers:
+def open_payers(call: Call, view: View, index: SearchIndex, *, is_bulk: bool = True) -> Payers:
     """Return who finds payers in the directory of this node."""
-    return Payers(call.service.directory.open_files(view), index)
+    return Payers(call.service.directory.open_files(view), index, is_bulk=is_bulk)

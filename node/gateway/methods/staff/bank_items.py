@@ -45,9 +45,11 @@ _CLASSES: Final = (Chart.IN_TRANSIT, Chart.UNEXPLAINED_DEBITS, Chart.UNIDENTIFIE
 
 
 class OpenItemsParams(AssetParams):
-    """A currency, and where the page begins."""
+    """A currency, and a page or a single item."""
 
     offset: Offset = 0
+    limit: Annotated[int, msgspec.Meta(ge=1, le=ITEMS_MAX)] | None = None
+    item: Annotated[int, msgspec.Meta(ge=1, lt=1 << 48)] | None = None
 
 
 class AssignedTo(Params):
@@ -131,13 +133,17 @@ async def get_open_items(call: Call, params: OpenItemsParams) -> OpenItems:
         in_transit, requests = defaultdict[int, list[int]](list), map_pending_assignments(view)
         for number, item in waiting:
             in_transit[item.left] += [number] if item.open_class == Chart.IN_TRANSIT else []
-        notes, payers = PayerNotes(call.service.directory.open_files(view)), open_payers(call, view, index)
-        debits = AwaitedDebits(view)
-        listed, moved = [], write_moved(call, view, list_recent(view, params.asset, today))
-        for number, item in sorted(waiting, key=lambda one: (one[1].day, one[0]))[params.offset :][
-            :ITEMS_MAX
-        ]:
-            said = notes.find(item)
+        wanted = [one for one in waiting if params.item in (None, one[0])]
+        page = sorted(wanted, key=lambda one: (one[1].day, one[0]))[params.offset :]
+        notes, debits = PayerNotes(call.service.directory.open_files(view)), AwaitedDebits(view)
+        noted = [(number, item, notes.find(item)) for number, item in page[: params.limit or ITEMS_MAX]]
+        moved = write_moved(call, view, list_recent(view, params.asset, today))
+        claims = [*_walk_claims(view, params.asset, today)]
+    listed = []
+    for number, item, said in noted:
+        await call.work.turn()
+        with call.view() as view:
+            payers = open_payers(call, view, index, is_bulk=False)
             suggested = suggest(view, item, said, payers, in_transit[-item.left], debits)
             party, party_account, text = (
                 "; ".join(dict.fromkeys(filter(None, [getattr(note, field) for note in said])))
@@ -153,7 +159,6 @@ async def get_open_items(call: Call, params: OpenItemsParams) -> OpenItems:
                     requests.get(number),
                 )
             )
-        claims = [*_walk_claims(view, params.asset, today)]
     members = [one.member for item in listed for one in item.suggestions if one.member]
     await log_reading(
         call, "bank_listOpenItems", [*members, *[one.member for one in claims]], is_repeated=True
@@ -199,7 +204,11 @@ METHODS: tuple[Method[Any], ...] = (
         get_open_items,
         ("directory.loading",),
         access=Access(offices=BANKING, log=Log.NEVER),
-        param_texts={"offset": "of the first item"},
+        param_texts={
+            "offset": "of the first item",
+            "limit": f"how many items to list; {ITEMS_MAX} when left out",
+            "item": "list only the item of this number, if it is open",
+        },
     ),
     Method(
         "bank_previewAssignment",

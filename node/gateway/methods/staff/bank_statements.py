@@ -361,7 +361,7 @@ async def preview_statement(call: Call, params: StatementPreviewParams) -> State
         return StatementPreview(ticket, None)
     draft = built.draft
     if not draft.is_needed or draft.to_correct or draft.statement.difference != int(params.difference or 0):
-        return StatementPreview(ticket, _write_batch(call, built, params.offset, [], []))
+        return StatementPreview(ticket, await _write_page(call, built, params.offset, [], []))
     if waiting:
         raise RpcFailure("statement.pending", request=waiting[0].number)
     if built.calls is None:
@@ -374,7 +374,7 @@ async def preview_statement(call: Call, params: StatementPreviewParams) -> State
         )
         request = import_statement.instruction(draft.account, replace(draft.statement, files=files))
         built.calls = (calls, [write_call(call, request)])
-    return StatementPreview(ticket, _write_batch(call, built, params.offset, *built.calls))
+    return StatementPreview(ticket, await _write_page(call, built, params.offset, *built.calls))
 
 
 async def check_statement(call: Call, params: StatementCheckParams) -> StatementPreview:
@@ -390,14 +390,21 @@ async def check_statement(call: Call, params: StatementCheckParams) -> Statement
     with call.view() as view:
         asset = get_asset(view, _get_account(view, pending.account).terms.asset)
     if built.draft.to_correct:
-        return StatementPreview(ticket, _write_batch(call, built, params.offset, [], []))
+        return StatementPreview(ticket, await _write_page(call, built, params.offset, [], []))
     check_copy(pending.statement, built.draft.statement, asset.decimals)
     calls = []
     if pending.statement.difference == int(params.difference or 0):
         if not params.offset:
             await _keep_list(call, built.draft)
         calls = [write_call(call, approve.instruction(pending.number, pending.request.hash))]
-    return StatementPreview(ticket, _write_batch(call, built, params.offset, calls, []))
+    return StatementPreview(ticket, await _write_page(call, built, params.offset, calls, []))
+
+
+async def _write_page(
+    call: Call, built: _Built, offset: int, calls: list[CallToSign], request: list[CallToSign]
+) -> StatementBatch:
+    """Write a batch in a thread, since each unmatched line is searched for in the member directory."""
+    return await asyncio.to_thread(_write_batch, call, built, offset, calls, request)
 
 
 def _write_batch(
@@ -425,7 +432,7 @@ def _write_batch(
         unmatched=sum(line.is_unmatched for line in draft.lines),
         is_needed=draft.is_needed,
         gap=None if draft.gap is None else StatementGap.of(draft.gap),
-        misdirected=[MisdirectedEntry.of(one) for one in draft.misdirected[:LINES_MAX]],
+        misdirected=[MisdirectedEntry.of(one) for one in draft.misdirected],
         waiting_members=built.waiting_members,
         moved_dates=moved,
         line_count=len(draft.lines),

@@ -8,7 +8,7 @@ from node.backoffice.controls.open_requests import Notice, NoticeKind, is_revers
 from node.backoffice.counter.accounts import Holder, count_cash
 from node.backoffice.counter.journal import Books
 from node.backoffice.counter.receipts import Slip, find_kind, read_deposit, read_transaction
-from node.backoffice.counter.till_day import join_reversals
+from node.backoffice.counter.till_day import Transfer, find_receipts, load_page
 from node.backoffice.counter.transactions import OTHER, Target, Transaction
 from node.backoffice.reminders.cash import list_second_counters
 from node.client.exports.descriptions import describe_memo
@@ -42,7 +42,6 @@ from protocol.contracts.assets import receipts
 from protocol.contracts.assets.receipts import ReceiptId, ReceiptState
 from protocol.contracts.assets.records import CASHIERS, CUSTODIANS
 from protocol.contracts.assets.rules import AssetsRules
-from protocol.contracts.ledger.accounts import account_key
 from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.members.records import find_by_account
 from protocol.contracts.teller.records import (
@@ -57,7 +56,7 @@ from protocol.types import Address, Height
 from protocol.vm.view import View
 
 ENTRIES_MAX: Final = 1_000
-"""The newest entries of a till's day that one answer holds."""
+"""Entries of a till's day in one answer."""
 
 
 class CounterParams(Params):
@@ -68,12 +67,14 @@ class CounterParams(Params):
 
 
 class EntriesParams(Params):
-    """An officer, a till, and a day: by default today."""
+    """An officer, a till, a day, which is today by default, and a page."""
 
     officer: AddressParam
     teller: AddressParam
     asset: Number = 1
     day: Day | None = None
+    skip: Annotated[int, msgspec.Meta(ge=0, lt=1 << 31)] = 0
+    limit: Annotated[int, msgspec.Meta(ge=1, le=ENTRIES_MAX)] | None = None
 
 
 class DepositParams(Params):
@@ -179,14 +180,16 @@ class TillEntry(Form):
 
 
 class TillEntries(Form):
-    """Entries of a day, newest first. `leftOut` counts the older ones that did not fit.
+    """A page of the `total` entries of a day, newest first. `leftOut` counts those after it.
 
-    `transfers` have receipts of the same series, and move no cash.
+    `transfers` have receipts of the same series, and move no cash. A reversal that a member could not cover
+    counts twice, but is listed once.
     """
 
     items: list[TillEntry]
     left_out: int
     transfers: list[TillEntry]
+    total: int
 
 
 class AccountAmount(Form):
@@ -280,7 +283,7 @@ def _show_own_till(call: Call, view: View, teller: Address, asset: int) -> OwnTi
         balance=count_cash(view, teller, asset),
         headroom=compute_headroom(call, view, teller, asset),
         receipts=receipts.count_receipts(view, teller, asset),
-        receipts_today=len(receipts.list_receipts(view, teller, asset, find_today(call))),
+        receipts_today=len(find_receipts(view, teller, asset, find_today(call))),
     )
 
 
@@ -292,20 +295,18 @@ async def list_entries(call: Call, params: EntriesParams) -> TillEntries:
     with call.view() as view:
         if officer != teller and not checks_tills(view, officer):
             raise RpcFailure("rpc.not_yours", method="staff_listTillEntries")
-        books, till = open_books(call, view), account_key(teller, Chart.CASH, params.asset)
-        first, end = books.find_day(till, day), books.find_day(till, day + 1)
-        postings = books.load(till, max(first, end - ENTRIES_MAX), end - 1)
-        numbers = receipts.list_receipts(view, teller, params.asset, day)[-ENTRIES_MAX:]
-    items = await call.work.collect(_show_entry(call, posting) for posting in join_reversals(postings))
-    shown = (_show_transfer(call, ReceiptId(teller, params.asset, n)) for n in reversed(numbers))
-    return TillEntries(items[::-1], end - first - len(postings), await call.work.collect(filter(None, shown)))
+        books = open_books(call, view)
+        page = load_page(books, teller, params.asset, day, params.skip, params.limit or ENTRIES_MAX)
+    items = (_show_entry(call, one) for one in page.entries if isinstance(one, Posting))
+    transfers = (_show_transfer(call, one) for one in page.entries if isinstance(one, Transfer))
+    return TillEntries(
+        await call.work.collect(items), page.older, await call.work.collect(transfers), page.total
+    )
 
 
-def _show_transfer(call: Call, receipt: ReceiptId) -> TillEntry | None:
+def _show_transfer(call: Call, transfer: Transfer) -> TillEntry:
+    receipt, debit = transfer
     with call.view() as view:
-        debit = find_debit(view, receipt)
-        if debit is None or debit.is_withdrawal or debit.height <= call.store.base():
-            return None
         return TillEntry.of(
             debit,
             time=call.time_ms_of(Height(debit.height)) // 1_000,
@@ -479,7 +480,12 @@ METHODS: tuple[Method[Any], ...] = (
         "The cash that came into a till and left it on a day, for its teller and those who check tills.",
         list_entries,
         access=Access(offices=TILLS, names_officer=True, log=Log.NEVER),
-        param_texts={"teller": "whose till it is", "day": "in the co-op's calendar; today when left out"},
+        param_texts={
+            "teller": "whose till it is",
+            "day": "in the co-op's calendar; today when left out",
+            "skip": "how many of the newest entries to leave out",
+            "limit": f"how many entries to list; {ENTRIES_MAX:,} when left out",
+        },
     ),
     Method(
         "staff_getDepositReceipt",

@@ -1,16 +1,19 @@
 """`coop bank` in a founded co-op: the worked example, and each entry posted exactly once."""
 
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 
 from node.backoffice.accounting.checklist import list_missing
 from node.backoffice.accounting.month_end import check_month
-from node.backoffice.bank import payers
+from node.backoffice.bank import payers, suggestions
 from node.backoffice.bank.assignments import TARGETS_MAX
 from node.backoffice.bank.list_files import ListFiles
-from node.backoffice.bank.payer_notes import FIELD_CHARS_MAX
+from node.backoffice.bank.payer_notes import FIELD_CHARS_MAX, PayerNote
 from node.backoffice.bank.suggestions import SUGGESTIONS_MAX
+from node.backoffice.directory.details import Contacts, Details
+from node.backoffice.directory.search import SearchIndex
 from node.backoffice.risk.day_balances import Books
 from node.backoffice.risk.tables import tabulate_indicators
 from node.cli.member import bank_output
@@ -20,6 +23,7 @@ from node.common.i18n.message import Translator
 from node.daemon.jobs.bank_posting import HELP_SECONDS, PartSchedule
 from node.gateway import statement_uploads
 from node.gateway.methods.staff import bank_items, bank_statements
+from node.gateway.request_resources import Work
 from protocol.addresses import format_address
 from protocol.contracts.bank.keys import digest_number
 from protocol.contracts.bank.lists import PART_ROWS
@@ -344,16 +348,46 @@ def test_an_officer_alone_assigns_nothing(april):
     assert "controls." in refusal(april, CLERK, f"approvals approve {item['request']}")
 
 
-def test_payers_are_found_by_phone_and_suggested_by_a_masked_one(town, monkeypatch):
+def test_payers_are_found_by_phone_and_suggested_by_a_masked_one(town):
     town.ok(CLERK, "bank open")
     directory, view = town.gateway.service.directory, View(town.coop.state)
     known = payers.Payers(directory.open_files(view), directory.index)
     assert (known.list_by_phone("254711000013"), known.list_by_phone("2547****013")) == ([13], [])
-    assert (known.list_by_masked_phone("2547****013"), known.list_by_masked_phone("0722***013")) == ([13], [])
-    monkeypatch.setattr(payers, "CANDIDATES_MAX", 1)
-    assert known.list_by_masked_phone("0711***013") == [13]
-    monkeypatch.setattr(payers, "CANDIDATES_MAX", 0)
-    assert known.list_by_masked_phone("0711***013") == []
+    assert [dict(known.walk_by_masked_phone(one)) for one in ("2547****013", "0722***013")] == [
+        {13: False},
+        {},
+    ]
+    single = payers.Payers(directory.open_files(view), directory.index, is_bulk=False)
+    assert (single.list_by_phone("254711000013"), single.list_by_phone("254722000013")) == ([13], [])
+
+
+def test_a_payer_is_suggested_however_many_phone_numbers_end_alike(monkeypatch):
+    index, people = SearchIndex(), {bytes([n]) * 20: n for n in range(1, 151)}
+    for account, n in people.items():
+        index.add(account, Details(f"Ada Name{n:03}"), Contacts((f"0711{n:03}013",)))
+    files = SimpleNamespace(view=None, find_contacts=lambda one: Contacts((f"0711{people[one]:03}013",)))
+    monkeypatch.setattr(payers, "find_by_account", lambda view, account: people[account])
+
+    def list_first(name, text=""):
+        note = PayerNote(b"", 1, name, "2547*****013", text)
+        found = suggestions._walk_members(note, payers.Payers(files, index))
+        return [(target.number, reason) for target, reason in found][:1]
+
+    assert list_first("ADA NAME150") == [(150, "phone")]
+    assert list_first("A Relative", "member 77") == [(77, "number")]
+    assert list_first("A Relative") == [(1, "phone")]
+
+
+def test_a_page_of_open_items_pays_only_for_its_rows_and_lets_others_work_between_them(april, monkeypatch):
+    post(april, write_table("open.csv", *[(2, f"{n}.00", f"gift {n}") for n in range(1, 6)]))
+    clerk, steps, suggest, turn = april.sign_in(CLERK), [], bank_items.suggest, Work.turn
+    every = clerk.call("bank_listOpenItems", asset=1)["items"]
+    monkeypatch.setattr(bank_items, "suggest", lambda *given: steps.append("suggest") or suggest(*given))
+    monkeypatch.setattr(Work, "turn", lambda work: steps.append("turn") or turn(work))
+    page = clerk.call("bank_listOpenItems", asset=1, offset=1, limit=2)
+    assert (page["total"], page["items"]) == (5, every[1:3])
+    assert steps.count("suggest") == 2 and "suggest turn suggest" in " ".join(steps)
+    assert clerk.call("bank_listOpenItems", asset=1, item=every[4]["item"])["items"] == every[4:]
 
 
 # --- limits

@@ -2,7 +2,7 @@
 import { h } from '../../dom.js';
 import { formatNumber, t } from '../../i18n.js';
 import { me } from '../../me.js';
-import { ask } from '../../rpc.js';
+import { call } from '../../rpc.js';
 import { list, listQuery } from '../list.js';
 import { movedDatesBanner } from '../moved_dates.js';
 import { badge, panel, split } from '../parts.js';
@@ -14,10 +14,12 @@ const ITEMS = 'open-items';
 /** @param {string[]} rest */
 export async function load([wanted]) {
   const { skip, limit } = listQuery(ITEMS);
-  const { page } = await ask({ page: ['bank_listOpenItems', { asset: me.asset, offset: skip }] });
+  const listItems = (more) => call('bank_listOpenItems', { asset: me.asset, ...more });
+  const page = await listItems({ offset: skip, limit });
   const number = Number(wanted) || null;
-  const listed = page.items.find(({ item }) => item === number);
-  return { ...page, items: page.items.slice(0, limit), chosen: await loadAssignment(number, listed) };
+  let listed = page.items.find(({ item }) => item === number);
+  if (number && !listed && page.total > page.items.length) [listed] = (await listItems({ item: number })).items;
+  return { ...page, chosen: await loadAssignment(number, listed) };
 }
 
 const described = (row) => (row.isReported ? detailsCell(row) : h('p.soft', t('bank.notReported')));

@@ -7,7 +7,7 @@ import { amount, price, symbol } from '../../money.js';
 import { capitalised, facts, hint } from '../../parts.js';
 import { ask, call } from '../../rpc.js';
 import { isoDay, tillCode } from '../../statement/document.js';
-import { list } from '../list.js';
+import { list, listQuery } from '../list.js';
 import { badge, banner, head, keyFigure, panel, split } from '../parts.js';
 import { printDocument } from '../print.js';
 import { holds } from '../user.js';
@@ -26,11 +26,31 @@ export async function load([code, day = isoDay(today())]) {
   const named = counter.tills.find((one) => tillCode(one.teller) === code)?.teller;
   const teller = named ?? (counter.till && me.address);
   const wanted = teller && { officer: me.address, teller, asset: me.asset, day };
+  const { sort, skip, limit } = listQuery('entries');
   const found = await ask({
-    entries: wanted && ['staff_listTillEntries', wanted],
+    entries: wanted && !sort && ['staff_listTillEntries', { ...wanted, skip, limit }],
     'summary?': wanted && ['teller_getDay', wanted],
   });
-  return { counter, teller, day, ...found };
+  // The gateway lists the newest first. Any other order needs the whole day.
+  const loadAll = () => loadWholeDay(wanted);
+  const rows = found.entries ? mergeEntries(found.entries) : wanted && (await loadAll());
+  return { counter, teller, day, summary: found.summary, entries: { rows, total: found.entries?.total, loadAll } };
+}
+
+const mergeEntries = ({ items, transfers }) =>
+  [...items, ...transfers].sort((a, b) => b.height - a.height || b.index - a.index);
+
+const keyOfEntry = ({ height, index, balance }) => `${height}.${index}.${balance}`;
+
+async function loadWholeDay(wanted) {
+  const rows = new Map(); // an entry that is posted meanwhile moves another onto the next page
+  for (let skip = 0, leftOut = 1; leftOut > 0; ) {
+    const page = await call('staff_listTillEntries', { ...wanted, skip });
+    for (const one of mergeEntries(page)) rows.set(keyOfEntry(one), one);
+    leftOut = page.leftOut;
+    skip = page.total - leftOut;
+  }
+  return [...rows.values()];
 }
 
 export const loadCard = async () => (holds('cashier') ? loadCounter().then((one) => one.till && one) : null);
@@ -87,13 +107,10 @@ function entriesPanel({ entries, teller, day }) {
   ];
   const title = t(day === isoDay(today()) ? 'till.today' : 'till.entries');
   const note = `${tillName(teller)} · ${dateOfIso(day)}`;
-  const rows = [...entries.items, ...entries.transfers].sort((a, b) => b.height - a.height || b.index - a.index);
-  const key = ({ height, index, balance }) => `${height}.${index}.${balance}`;
   return panel(
     title,
     t('statement.currency', { symbol: symbol() }),
-    list({ id: 'entries', title, note, columns, rows, key, empty: t('till.noEntries') }),
-    entries.leftOut > 0 && hint(t('till.leftOut', { n: formatNumber(entries.leftOut) })),
+    list({ id: 'entries', title, note, columns, ...entries, key: keyOfEntry, empty: t('till.noEntries') }),
   );
 }
 

@@ -24,7 +24,6 @@ export const TEXTS = {
   'till.today': 'Today’s receipts',
   'till.entries': 'Receipts and payments',
   'till.noEntries': 'No cash has moved on this day.',
-  'till.leftOut': '{n} earlier entries are not shown.',
   'till.time': 'Time',
   'till.party': 'From or to',
   'till.actions': 'Actions',

@@ -24,7 +24,6 @@ export const TEXTS = {
   'till.today': '今日收付',
   'till.entries': '当日收付',
   'till.noEntries': '这一天没有现金收付。',
-  'till.leftOut': '更早的 {n} 笔没有列出。',
   'till.time': '时间',
   'till.party': '对方',
   'till.actions': '操作',

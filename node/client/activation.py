@@ -84,7 +84,7 @@ def open_letter(reader: Reader, code: str, member: int | None = None) -> Activat
         member: The member number, if the activation letter replaces a lost one.
 
     Raises:
-        Failure: claim.code, claim.dead, claim.no_desk.
+        Failure: claim.code, claim.dead, claim.no_desk, claim.too_many_desks.
     """
     genesis, profile = reader.context.genesis, reader.context.profile
     parsed = parse_code(genesis.name, code)

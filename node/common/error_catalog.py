@@ -936,6 +936,14 @@ _MONEY: Final = (
         _("Ask the board to appoint one."),
     ),
     Entry(
+        1929,
+        "claim.too_many_desks",
+        Retry.LATER,
+        _("The activation cannot be offered to every teller."),
+        _("More than {limit} people hold the `desk` role."),
+        _("Ask the board to take the role from those who do not serve at a counter."),
+    ),
+    Entry(
         1922,
         "claim.malformed",
         Retry.CHANGE,

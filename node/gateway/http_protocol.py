@@ -19,7 +19,7 @@ from node.gateway.quotas import Places
 
 HEAD_TIMEOUT_SECONDS: Final = 5.0
 HEAD_BYTES_MAX: Final = 16 * 1024
-CONNECTIONS_MAX: Final = 2_048
+CONNECTIONS_MAX: Final = 2_560
 """More than requests, WebSockets and streams together, so that an idle one can give way."""
 BUFFERED_BYTES_MAX: Final = 8 * 1024 * 1024
 """What all connections have received and not handed on, or could not send yet."""

@@ -63,6 +63,16 @@ class ActiveRequest:
             self._memory.release(self)
         return True
 
+    def pass_to(self, caller: str, places: Places, limit: int) -> None:
+        """Count the rest of a stay as another caller's."""
+        if self.is_over or caller == self.caller:
+            return
+        places.release(self)
+        self._memory.release(self)
+        self.caller, self.share = caller, Share(self.turns.share_of(caller))
+        places.hold(self, 1, limit)
+        self.count_bytes(0)
+
     def give_way(self, _: object = None) -> None:
         """End the stay at its next wait."""
         if not self.is_over and self._scope is not None:

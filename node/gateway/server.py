@@ -67,7 +67,7 @@ from protocol.vm.view import View
 ANSWERS_RUNNING_MAX: Final = 1_024
 """Bodies that are answered at once, most of them waiting for a commit; one that gives way gets 429."""
 BODY_TIMEOUT_SECONDS: Final = 30
-WEBSOCKETS_MAX: Final = 256
+WEBSOCKETS_MAX: Final = 768
 STREAMS_MAX: Final = 640
 LIGHT_BODY_BYTES: Final = 4_096
 """A longer body queues as heavy work from the start: hundreds may arrive at once."""
@@ -271,6 +271,12 @@ class Web:
             except (WebSocketDisconnect, RuntimeError):
                 visit.give_way()  # the other end went away
 
+        def sign_in(proof: str) -> Caller:
+            """A browser can sign in only now. From here on, colleagues at one address count separately."""
+            member = self._sign_in(proof, socket)
+            visit.pass_to(self._name_caller(socket, member), self.sockets, WEBSOCKETS_MAX)
+            return member
+
         session = Session(
             self._service,
             self._methods,
@@ -278,7 +284,7 @@ class Web:
             self._count_call,
             self._numbers.count_event,
             caller,
-            lambda proof: self._sign_in(proof, socket),
+            sign_in,
             visit,
             self._on_bug,
         )
@@ -449,16 +455,18 @@ class Web:
             return _refused(failure, _language_of(connection), 401)
 
     def _open_visit(self, connection: HTTPConnection, caller: Caller) -> ActiveRequest:
-        """Begin a visit in the name of an account, else of an address: anybody can make keys to sign in."""
+        return ActiveRequest(self._name_caller(connection, caller), self._turns, self.memory)
+
+    def _name_caller(self, connection: HTTPConnection, caller: Caller) -> str:
+        """Name a caller by an account, else by an address: anybody can make keys to sign in."""
         if caller.proof is not None:
             with self._service.store.view() as state:
                 if is_open(View(state), caller.proof.address):
-                    return ActiveRequest(caller.proof.address.hex(), self._turns, self.memory)
+                    return caller.proof.address.hex()
         # Of a header that stands twice the last counts, which is the proxy's.
         headers, client = dict(connection.headers.items()), connection.client
         address = find_address(headers, "" if client is None else client.host, self._policy.proxies)
-        name = f"token at {address}" if caller.trust is Trust.TRUSTED else address
-        return ActiveRequest(name, self._turns, self.memory)
+        return f"token at {address}" if caller.trust is Trust.TRUSTED else address
 
     def _sign_in(self, text: str, connection: HTTPConnection) -> Caller:
         """Return the member whose proof this is.

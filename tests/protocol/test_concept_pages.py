@@ -10,9 +10,15 @@ import pytest
 
 from node.backoffice.disclosure import GROUP_MEMBERS_MIN, list_hidden
 from node.backoffice.importer.parsing.reader import MEMBERS_MAX
+from node.backoffice.notifier.settings import LETTERS_A_MINUTE
 from node.backoffice.terms.templates import find_template
 from node.client.statements.reading import DOWNLOAD_BYTES_MAX
 from node.common.spreadsheets.sheets import CELLS_MAX
+from node.gateway.methods.claims import OFFICERS_MAX
+from node.gateway.methods.loan import LOANS_WALKED_MAX
+from node.gateway.methods.staff.reports import REPORT_MOVES_MAX
+from node.gateway.report_worker import REPORTS_KEPT_MAX
+from node.gateway.server import WEBSOCKETS_MAX
 from node.wallet.activation import DESK, letter_policy
 from protocol import params
 from protocol.chain.validators import EngineKind, EpochRecord
@@ -177,4 +183,12 @@ def test_the_limits() -> None:
         "Megabytes of statement files in one import, unpacked": DOWNLOAD_BYTES_MAX // 1_000_000,
         "Cells of a CSV file or a workbook": CELLS_MAX,
     }
+    assert [int(row[1].replace(",", "")) for row in read_table("limits", "limit")] == [
+        REPORT_MOVES_MAX,
+        REPORTS_KEPT_MAX,
+        WEBSOCKETS_MAX,
+        LETTERS_A_MINUTE,
+        OFFICERS_MAX,
+        LOANS_WALKED_MAX,
+    ]
     assert f"receives {params.QUOTA_GAS_PER_DAY:,} gas a day" in read_page("limits")

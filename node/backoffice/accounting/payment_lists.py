@@ -6,12 +6,10 @@ What was paid under its reference is read from the books, so the same file can b
 from collections import Counter
 from collections.abc import Callable, Iterable, Mapping
 from functools import partial
-from itertools import islice
 from typing import Final, Literal, NamedTuple
 
 from node.backoffice.directory.search import compare_names
 from node.backoffice.risk.day_balances import Books
-from node.client.lists.checks import ENTRIES_SEARCHED_MAX
 from node.client.lists.lines import Line, say_other_name
 from node.client.lists.list_file import Payees, read_payments
 from node.client.transactions import Asset
@@ -19,8 +17,9 @@ from node.common.i18n.message import Message, _
 from node.common.journal.postings import Posting, class_of, owner_of
 from node.common.spreadsheets.cell_refs import quote
 from node.common.spreadsheets.sheets import Unreadable
+from protocol.contracts.assets.pay_list import LISTS
 from protocol.contracts.assets.records import get_asset
-from protocol.contracts.ledger.accounts import CLOSED, FROZEN_IN, account_key, get_account
+from protocol.contracts.ledger.accounts import CLOSED, FROZEN_IN, REF_BYTES_MAX, account_key, get_account
 from protocol.contracts.ledger.chart import Chart
 from protocol.contracts.members.records import MemberStatus, find_by_account, find_member
 from protocol.types import Address
@@ -87,20 +86,28 @@ def check_batch(
 def count_payments(
     books: Books, payer: Address, asset: int, ref: bytes, list_rows: Callable[[int, int], Iterable[Posting]]
 ) -> Counter[tuple[Address, int]]:
-    """Count the payments, by payee and amount, of the payer's recent lists under a reference.
+    """Count the payments, by payee and amount, of the payer's lists under a reference.
+
+    The ledger says how many there are, so the journal is read back only as far as the first of them.
 
     Args:
         list_rows: returns the credited rows of the transaction at a height and an index.
     """
-    recent = islice(books.walk_back(account_key(payer, Chart.FREE_BALANCE, asset)), ENTRIES_SEARCHED_MAX)
-    places = {(one.height, one.index) for one in recent if one.is_list_total and one.ref == ref}
-    clearing = account_key(payer, Chart.CLEARING, asset)
-    return Counter(
-        (owner_of(row.account), row.amount)
-        for place in places
-        for row in list_rows(*place)
-        if (row.contra, row.ref, class_of(row.account)) == (clearing, ref, Chart.FREE_BALANCE)
-    )
+    paid = LISTS.get(books.view, LISTS.key(payer, asset, ref.ljust(REF_BYTES_MAX, b"\0")))
+    made, clearing, seen = Counter[tuple[Address, int]](), account_key(payer, Chart.CLEARING, asset), set()
+    if paid is None:
+        return made
+    for one in books.walk_back(account_key(payer, Chart.FREE_BALANCE, asset)):
+        if one.is_list_total and one.ref == ref and (place := (one.height, one.index)) not in seen:
+            seen.add(place)
+            made.update(
+                (owner_of(row.account), row.amount)
+                for row in list_rows(*place)
+                if (row.contra, row.ref, class_of(row.account)) == (clearing, ref, Chart.FREE_BALANCE)
+            )
+            if made.total() >= paid.payments:
+                break
+    return made
 
 
 def _find_members(view: View, numbers: list[int]) -> dict[int, Address]:

@@ -39,6 +39,7 @@ class Stalled(NamedTuple):
         job: the number by which the board can retry it; 0: it is no job, and is retried automatically.
         code: why it last failed; 0: only the receipt of the job's last run says so.
         public_text: replaces the text where everybody can read it, if the text names a member.
+        has_more: it is the last that is listed of its state, and there are more.
     """
 
     state: str
@@ -47,6 +48,7 @@ class Stalled(NamedTuple):
     job: int = 0
     code: int = 0
     public_text: Message | None = None
+    has_more: bool = False
 
 
 def list_stalled(view: View, registry: Registry) -> list[Stalled]:
@@ -56,17 +58,29 @@ def list_stalled(view: View, registry: Registry) -> list[Stalled]:
 
 def list_stalled_jobs(view: View, registry: Registry) -> list[Stalled]:
     """List the quarantined jobs of the contracts that run. Cost: two rows for each job of a contract."""
-    return list(islice(_walk_jobs(view, registry), ITEMS_MAX))
+    return _list_first(_walk_jobs(view, registry))
 
 
 def list_stalled_items(view: View, registry: Registry) -> list[Stalled]:
     """List the parked and the deferred items. Cost: a few seeks if there are none."""
-    return [*islice(_walk_parked(view, registry), ITEMS_MAX), *islice(_walk_deferred(view), ITEMS_MAX)]
+    return [*_list_first(_walk_parked(view, registry)), *_list_first(_walk_deferred(view))]
+
+
+def _list_first(walk: Iterator[Stalled]) -> list[Stalled]:
+    items = list(islice(walk, ITEMS_MAX))
+    if next(walk, None) is not None:
+        text = _(
+            "{item}. Only the first {most:,} of this kind are listed", item=items[-1].text, most=ITEMS_MAX
+        )
+        items[-1] = items[-1]._replace(text=text, has_more=True)
+    return items
 
 
 def say_rest(items: list[Stalled]) -> Message | None:
     """Count the items beyond the first `NAMED_MAX`; None if there are none."""
     count = len(items) - NAMED_MAX
+    if count > 0 and any(one.has_more for one in items):
+        return _("Further stalled jobs and items (more than {count:,})", count=count)
     return _("Further stalled jobs and items ({count:,})", count=count) if count > 0 else None
 
 

@@ -28,7 +28,7 @@ RESCHEDULING: Final = "rescheduling"
 DECIDED: Final = "decided"
 
 DECIDED_LOANS_MAX: Final = 500
-"""The newest loans, among which the decided applications are listed."""
+"""Loans among which one page lists the decided applications."""
 
 _SECURITY_RULES: Final = frozenset({"lending.guarantors_min", "lending.coverage_bp"})
 
@@ -77,15 +77,19 @@ def list_rescheduling(at: StateAtTime) -> Iterator[Application]:
             yield Application(number, RESCHEDULING)
 
 
-def list_decided(at: StateAtTime) -> Iterator[Application]:
-    """List the newest applications that were paid out or have ended. Imported loans had no application."""
-    view = at.view
-    counter = COUNTER.get(view, COUNTER.key())
-    newest = 0 if counter is None else counter.loans
+def list_decided(at: StateAtTime, before: int | None = None) -> tuple[list[Application], int | None]:
+    """List a page of the applications that were paid out or have ended, and the `before` of the next page.
+
+    Imported loans had no application, so a page may be empty although it is not the last.
+    """
+    view, found, number = at.view, [], 0
+    newest = COUNTER.get_count(view, "loans")
+    newest = newest if before is None else min(newest, before - 1)
     for number, loan in islice(LOANS.scan_down(view, newest), DECIDED_LOANS_MAX):
         if loan.status == LoanStatus.APPLIED:
             continue
         is_offered = loan.status == LoanStatus.APPROVED and not is_lapsed(loan, at.today)
         is_imported = loan.start and DECISIONS.get(view, DECISIONS.key(number)) is None
         if not is_offered and not is_imported:
-            yield Application(number, DECIDED, len(get_overridden(view, number)))
+            found.append(Application(number, DECIDED, len(get_overridden(view, number))))
+    return found, number if number > 1 else None

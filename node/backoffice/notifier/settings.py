@@ -23,6 +23,7 @@ from node.wallet.subscription import CHANNELS, Channel, Contact
 
 SECRET_CHARS_MIN: Final = 16
 """Of the secret that signs for a webhook."""
+LETTERS_A_MINUTE: Final = 20
 LETTERS_A_MINUTE_MAX: Final = 6_000
 _KEYS: Final = (
     *("gateway", "token_file", "mail", "sms", "webhook", "page", "from_directory"),
@@ -124,7 +125,7 @@ def load_notify_settings(path: Path) -> NotifySettings:
         read_sms_gateway(sms) if sms else None,
         _read_webhook(webhook) if webhook else None,
         _read_quiet(top),
-        top.number("letters_a_minute", 20, LETTERS_A_MINUTE_MAX),
+        top.number("letters_a_minute", LETTERS_A_MINUTE, LETTERS_A_MINUTE_MAX),
         _read_operator(top),
         _read_page(top) if "page" in top.values else "",
         _read_channels(top),

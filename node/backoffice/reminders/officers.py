@@ -39,7 +39,7 @@ from protocol.vm.view import View
 OFFICE_SECONDS: Final = 30 * SECONDS_PER_DAY
 """So long before its end an office is told."""
 APPLICANTS_MAX: Final = 20
-"""Only the newest applicants are listed, because some never come to be verified."""
+"""Only the newest applicants are named, since some never come to be verified. One reminder has the rest."""
 SURPLUS_DAYS: Final = 30
 """So long after its declaration a surplus that is paid is listed."""
 
@@ -150,11 +150,16 @@ def _list_spending(at: StateAtTime) -> Iterator[SharedReminder]:
 def _list_unverified(at: StateAtTime, applicants: Sequence[int]) -> Iterator[SharedReminder]:
     """List for the registrars the applicants whose identity nobody has verified; each is told once."""
     rows = ((number, get_member(at.view, number)) for number in reversed(applicants))
-    for number, row in islice((one for one in rows if not one[1].kyc_level), APPLICANTS_MAX):
+    unverified = (one for one in rows if not one[1].kyc_level)
+    for number, row in islice(unverified, APPLICANTS_MAX):
         text = _("Applicant {n} is awaiting identity verification", n=number)
         command = f"coop kyc verify {number}"
         matter = Reminder("applicant", str(number), "applied", text, command, facts={"member": number})
         yield SharedReminder(matter, at.list_holders(auth.REGISTRAR) - {row.account})
+    if older := next(unverified, None):
+        text = _("Applicant {n} and perhaps earlier ones are also awaiting identity verification", n=older[0])
+        matter = Reminder("applicant", "rest", "applied", text, f"coop kyc verify {older[0]}")
+        yield SharedReminder(matter, at.list_holders(auth.REGISTRAR))
 
 
 def _list_applications(at: StateAtTime, numbers: Iterable[int]) -> Iterator[SharedReminder]:
@@ -172,7 +177,7 @@ def _list_applications(at: StateAtTime, numbers: Iterable[int]) -> Iterator[Shar
 
 def _list_transfers(at: StateAtTime) -> Iterator[SharedReminder]:
     """List transfers of shares for the directors, or the founders, who neither give nor receive them."""
-    for key, row in islice(TRANSFERS.scan(at.view), APPLICANTS_MAX):
+    for key, row in TRANSFERS.scan(at.view):
         member, class_ = TRANSFERS.parts(key)
         text = _(
             "Member {n} asks to transfer {shares} shares to member {receiver}",

@@ -33,7 +33,7 @@ from protocol.contracts.policies import compute_address, list_keys
 from protocol.types import Address, PublicKey
 from protocol.vm.view import View
 
-OFFICERS_MAX: Final = 20
+OFFICERS_MAX: Final = 200
 """Holders of the office desk for whom one claim is signed."""
 CLAIM_BYTES_MAX: Final = 4_096
 """Of each of its transactions."""
@@ -116,13 +116,15 @@ async def prepare(call: Call, params: LetterParams) -> Prepared:
         officers = [call.name(one) for one in _list_officers(view) if one != account]
         if not officers:
             raise RpcFailure("claim.no_desk")
+        if len(officers) > OFFICERS_MAX:
+            raise RpcFailure("claim.too_many_desks", limit=OFFICERS_MAX)
         policy = auth.find_policy(view, account)
         return Prepared(
             call.name(account),
             auth.is_open(view, account),
             _next_sequence(view, account),
             policy is None,
-            officers[:OFFICERS_MAX],
+            officers,
             find_by_account(view, account),
             policy is not None and device in list_keys(policy),
         )
@@ -223,7 +225,7 @@ METHODS: tuple[Method[Any], ...] = (
         Prepared,
         "The account of a letter, and who can complete its claim.",
         prepare,
-        _REFUSALS,
+        (*_REFUSALS, "claim.too_many_desks"),
         access=PUBLIC,
     ),
     Method(

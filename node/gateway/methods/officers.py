@@ -4,7 +4,7 @@ import asyncio
 from collections import Counter
 from collections.abc import Iterator
 from itertools import islice
-from typing import Annotated, Any, Final
+from typing import Annotated, Any, Final, TypeVar
 
 import msgspec
 
@@ -65,6 +65,8 @@ DEPOSIT_GAS: Final = 4_000
 AUDITED_TXS_MAX: Final = 50
 """Newest transactions of an account in which an audit looks who stood beside it."""
 
+T = TypeVar("T")
+
 
 class AssetParams(Params):
     """A currency."""
@@ -73,10 +75,11 @@ class AssetParams(Params):
 
 
 class WorkParams(Params):
-    """An officer, and a currency."""
+    """An officer, a currency, and where the pages of the lists begin."""
 
     officer: AddressParam
     asset: Number = 1
+    skip: Annotated[int, msgspec.Meta(ge=0, lt=1 << 31)] = 0
 
 
 class MemberNumberParams(Params):
@@ -221,7 +224,8 @@ class Work(Form):
     """What waits for an officer; `till` is as `assets_cashier` tells it.
 
     `cash` is what this teller can confirm, and `ownPending` their own deposits that wait for a second count.
-    `canSplit` says whether the contract `teller` takes and confirms deposits.
+    `canSplit` says whether the contract `teller` takes and confirms deposits. The cash is listed whole.
+    While another list has more, `next` is the `skip` of the next page.
     """
 
     roles: list[str]
@@ -234,6 +238,8 @@ class Work(Form):
     headroom: Headroom | None = None
     own_pending: list[Cash] = msgspec.field(default_factory=list)
     can_split: bool = False
+    applicant_count: int = 0
+    next: int | None = None
 
 
 async def get_work(call: Call, params: WorkParams) -> Work:
@@ -255,15 +261,23 @@ async def get_work(call: Call, params: WorkParams) -> Work:
             return work
         if work.till is not None:
             waiting, name = list_cash(call, view, asset), call.name(officer)
-            work.cash = [one for one in waiting if one.is_in != (one.cashier == name)][:TASKS_MAX]
-            work.own_pending = [one for one in waiting if one.is_in and one.cashier == name][:TASKS_MAX]
+            work.cash = [one for one in waiting if one.is_in != (one.cashier == name)]
+            work.own_pending = [one for one in waiting if one.is_in and one.cashier == name]
+
+        def take_page(items: Iterator[T]) -> list[T]:
+            page = list(islice(items, params.skip, params.skip + TASKS_MAX + 1))
+            if len(page) > TASKS_MAX:
+                work.next = params.skip + TASKS_MAX
+            return page[:TASKS_MAX]
+
         if auth.REGISTRAR in roles or BOARD in roles:
-            work.applicants = list(islice(list_applicants(call, view), TASKS_MAX))
+            work.applicants = take_page(list_applicants(call, view))
+            work.applicant_count = len(call.service.waiting.list_applicants(view))
         if BOARD in roles:
-            work.recoveries = list(islice(_list_recoveries(call, view), TASKS_MAX))
+            work.recoveries = take_page(_list_recoveries(call, view))
         if roles:
-            work.loans = list(islice(_list_applications(call, view, officer, asset), TASKS_MAX))
-            work.payments = list(islice(_list_payments(call, state, officer, asset), TASKS_MAX))
+            work.loans = take_page(_list_applications(call, view, officer, asset))
+            work.payments = take_page(_list_payments(call, state, officer, asset))
     return work
 
 
@@ -450,6 +464,7 @@ METHODS: tuple[Method[Any], ...] = (
         "What waits for the offices of an account.",
         get_work,
         access=Access(owner=owners.OFFICER, shows_work=True, list_shown=_list_members, if_books_public=True),
+        param_texts={"skip": "how many applicants, loans, payments and recoveries to leave out"},
     ),
     Method(
         "desk_findMember",

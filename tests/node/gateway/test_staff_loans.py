@@ -97,6 +97,14 @@ def test_applications_move_through_their_stages(town, monkeypatch):
     assert stage("decided") == [in_arrears, 4, 3, 2, 1]
     monkeypatch.setattr(applications, "DECIDED_LOANS_MAX", 3)
     assert stage("decided") == [in_arrears, 4]
+    pages = [
+        ask(town, "committee", "staff_listApplications", stage="decided", before=n) for n in (None, 5, 4)
+    ]
+    assert [(numbers(page), page["next"]) for page in pages] == [
+        ([in_arrears, 4], 4),
+        ([4, 3, 2], 2),
+        ([3, 2, 1], None),
+    ]
 
 
 def test_a_file_offers_each_officer_only_their_own_work(town):

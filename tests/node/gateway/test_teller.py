@@ -176,7 +176,7 @@ def test_each_office_sees_what_waits_for_it_and_no_more(hall):
     for who, wanted in (
         ("till", "roles till cash headroom canSplit"),
         ("desk", "roles till headroom canSplit"),
-        ("ren", "roles applicants"),
+        ("ren", "roles applicants applicantCount"),
         ("ivo", "roles"),
         ("bo", ""),
     ):

@@ -7,7 +7,7 @@ import re
 from collections.abc import Callable
 from typing import Final
 
-from node.backoffice.directory.details import BORN_YEAR_MIN, PHONES_MAX, Contacts, clean_contacts
+from node.backoffice.directory.details import BORN_YEAR_MIN, PHONES_MAX, Contacts, clean_contacts, read_phone
 from node.backoffice.importer.parsing.typed_table import Table
 from node.backoffice.importer.source_data import Particulars
 from node.common.i18n.message import _
@@ -24,9 +24,15 @@ def read_particulars(table: Table) -> list[Particulars]:
         _read_contacts(table, "contact.phone", _read_phones),
         _read_contacts(table, "contact.email", _read_email),
     )
+    phones = [list(dict.fromkeys(numbers)) for numbers in phones]
+    if crowded := [at for at, numbers in enumerate(phones) if len(numbers) > PHONES_MAX]:
+        note = _("only the first {most} phone numbers of a member are kept", most=PHONES_MAX)
+        table.inquiry.note(
+            "cell.contact", table.place(table.list_columns("contact.phone")[-1], *crowded), note
+        )
     addresses, branches = (table.texts(table.find(field)) for field in ("contact.address", "contact.branch"))
     return [
-        Particulars(tuple(dict.fromkeys(numbers))[:PHONES_MAX], next(iter(email), ""), *others)
+        Particulars(tuple(numbers[:PHONES_MAX]), next(iter(email), ""), *others)
         for numbers, email, *others in zip(
             phones, emails, addresses, branches, _read_birthdays(table), strict=True
         )
@@ -35,7 +41,8 @@ def read_particulars(table: Table) -> list[Particulars]:
 
 def _read_phones(text: str) -> tuple[str, ...]:
     typed = tuple([one.strip().removesuffix(".0") for one in _SEPARATOR.split(text)])
-    return clean_contacts(Contacts(typed[:PHONES_MAX])).phones
+    # What follows the numbers that can be kept is not checked, only counted.
+    return (*clean_contacts(Contacts(typed[:PHONES_MAX])).phones, *filter(read_phone, typed[PHONES_MAX:]))
 
 
 def _read_email(text: str) -> tuple[str, ...]:

@@ -2,7 +2,6 @@
 
 from collections import Counter
 from collections.abc import Callable, Iterator
-from itertools import islice
 from typing import Annotated, Any, Final, Literal
 
 import msgspec
@@ -48,6 +47,7 @@ class ApplicationsParams(Params):
 
     asset: Number = 1
     stage: Literal["guarantors", "committee", "approved", "rescheduling", "decided"] | None = None
+    before: Number | None = None
 
 
 class LoansInArrearsParams(Params):
@@ -80,11 +80,15 @@ class ApplicationRow(Form):
 
 
 class ApplicationList(Form):
-    """The applications of one stage, and how many each stage but `decided` has."""
+    """The applications of one stage, and how many each stage but `decided` has.
+
+    While there are earlier loans, `next` is the `before` of the next page of the stage `decided`.
+    """
 
     stage: str
     counts: dict[str, int]
     items: list[ApplicationRow]
+    next: int | None
 
 
 class ArrearsRow(Form):
@@ -143,7 +147,9 @@ async def list_applications(call: Call, params: ApplicationsParams) -> Applicati
     with open_moment(call) as at:
         undecided = list(call.service.waiting.list_applications(at.view))
         found = [*applications.list_approved(at), *applications.list_rescheduling(at)]
-        found += applications.list_decided(at) if params.stage == applications.DECIDED else ()
+        is_decided = params.stage == applications.DECIDED
+        decided, following = applications.list_decided(at, params.before) if is_decided else ([], None)
+        found += decided
     for number in undecided:
         await call.work.turn()
         with open_moment(call) as at:
@@ -159,7 +165,7 @@ async def list_applications(call: Call, params: ApplicationsParams) -> Applicati
         stage = params.stage or [*[one for one in busy if counts[one]], applications.COMMITTEE][0]
         items = [_write_application(at, one) for one in found if one.stage == stage]
     await log_reading(call, "staff_listApplications", [one.member for one in items], is_repeated=True)
-    return ApplicationList(stage, {one: counts[one] for one in STAGES[:-1]}, items)
+    return ApplicationList(stage, {one: counts[one] for one in STAGES[:-1]}, items, following)
 
 
 def _write_application(at: StateAtTime, application: Application) -> ApplicationRow:
@@ -193,7 +199,7 @@ async def list_arrears(call: Call, params: LoansInArrearsParams) -> ArrearsPage:
         view = View(state)
         items = [_write_late(call, view, one) for one in chosen[params.skip : params.skip + params.limit]]
         totals = sum_totals(view, params.asset)
-        missing = list(islice(_walk_missing_cover(view, params.asset, today), ARREARS_PAGE_MAX))
+        missing = list(_walk_missing_cover(view, params.asset, today))
     await log_reading(call, "staff_listArrears", [one.member for one in items], is_repeated=True)
     at_risk = Ratio(sum(one.principal for one in late if one.days_late >= FLOOR_FROM_DAYS), totals.principal)
     bands = _sum_bands(late)
@@ -266,7 +272,10 @@ METHODS: tuple[Method[Any], ...] = (
         "Loan applications by stage, with how they stand against the product's rules.",
         list_applications,
         access=Access(offices=LENDING, auditor=engagements.LOAN_LISTS),
-        param_texts={"stage": "guarantors, committee, approved, rescheduling or decided"},
+        param_texts={
+            "stage": "guarantors, committee, approved, rescheduling or decided",
+            "before": "in the stage decided, list only loans with lower numbers",
+        },
     ),
     Method(
         "staff_listArrears",

@@ -132,6 +132,10 @@ def test_every_hook_and_every_kind_of_deferred_item_has_a_name(new_coop, monkeyp
     assert say_rest(items[:NAMED_MAX]) is None and "(1)" in say_rest(items[: NAMED_MAX + 1])
     monkeypatch.setattr(stalled, "ITEMS_MAX", 2)
     assert [one.state for one in list_stalled(view, new_coop.running)] == [PARKED] * 2 + [DEFERRED] * 2
+    for most, is_cut in ((len(Hook.words()), False), (len(Hook.words()) - 1, True)):
+        monkeypatch.setattr(stalled, "ITEMS_MAX", most)
+        items = [one for one in list_stalled(view, new_coop.running) if one.state == PARKED]
+        assert ("Only the first" in items[-1].text, "more than" in say_rest(items * 2)) == (is_cut, is_cut)
 
 
 def test_a_proposer_is_reminded_of_a_deposit_that_waits() -> None:

@@ -60,12 +60,13 @@ def test_a_registrar_finds_verifies_and_checks_an_applicant(town: Town) -> None:
     assert "Applicant" not in town.ok("reg", "due")
 
 
-def test_only_the_newest_applicants_are_due(town: Town) -> None:
+def test_the_newest_applicants_are_named_and_one_reminder_leads_to_the_rest(town: Town) -> None:
     coop, numbers = town.coop, []
     for count in range(APPLICANTS_MAX + 1):
         numbers.append(coop.do(coop.registrar, c("members.apply", 1, person(f"new{count}"), DOC, None)))
-    listed = [one["facts"]["member"] for one in town.json("reg", "due") if one["kind"] == "applicant"]
-    assert sorted(listed) == numbers[1:]
+    due = [one for one in town.json("reg", "due") if one["kind"] == "applicant"]
+    assert sorted(one["facts"]["member"] for one in due if one["facts"]) == numbers[1:]
+    assert [one["command"] for one in due if not one["facts"]] == [f"coop kyc verify {numbers[0]}"]
 
 
 def test_a_registrar_stores_lists_and_reads_id_documents(town: Town) -> None:

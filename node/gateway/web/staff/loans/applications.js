@@ -1,5 +1,6 @@
 // The list of applications, by stage.
-import { reload } from '../../dom.js';
+import { button } from '../../controls.js';
+import { h, reload } from '../../dom.js';
 import { t, today } from '../../i18n.js';
 import { me } from '../../me.js';
 import { call } from '../../rpc.js';
@@ -11,11 +12,14 @@ const STAGES = ['guarantors', 'committee', 'approved', 'rescheduling', 'decided'
 
 /** Until the user chooses a stage, the gateway picks one that has work. */
 let chosen = null;
+/** Decided applications are listed below this loan number; null: from the newest on. */
+let before = null;
 
-export const loadApplications = () => call('staff_listApplications', { asset: me.asset, stage: chosen });
+export const loadApplications = () => call('staff_listApplications', { asset: me.asset, stage: chosen, before });
 
-function choose(stage) {
+function choose(stage, from = null) {
   chosen = stage;
+  before = from;
   reload();
 }
 
@@ -59,13 +63,13 @@ function listColumns(stage) {
  * @param {any} applications the answer of `staff_listApplications`
  * @param {number} [open] the loan that is shown beside the list
  */
-export function applicationsCard({ stage, counts, items }, open) {
+export function applicationsCard({ stage, counts, items, next }, open) {
   const stages = STAGES.filter((one) => one !== 'rescheduling' || counts[one] || one === stage);
   /** @returns {[string, any]} */
   const tab = (one) => [one, [t(`loans.stage.${one}`), counts[one] > 0 && ` ${counts[one]}`]];
   return panel(
     t('loans.applications'),
-    switcher(stages.map(tab), stage, choose),
+    switcher(stages.map(tab), stage, (one) => choose(one)),
     list({
       id: `applications-${stage}`,
       title: `${t('loans.applications')}: ${t(`loans.stage.${stage}`)}`,
@@ -76,5 +80,11 @@ export function applicationsCard({ stage, counts, items }, open) {
       isSelected: (row) => row.loan === open,
       empty: t('loans.noApplications'),
     }),
+    (next || before) &&
+      h(
+        'div.list-foot',
+        before && button(t('loans.newestDecisions'), () => choose(stage), 'link'),
+        next && button(t('loans.earlierDecisions'), () => choose(stage, next), 'link'),
+      ),
   );
 }

@@ -2,9 +2,9 @@
 import { h } from '../../dom.js';
 import { t } from '../../i18n.js';
 import { me } from '../../me.js';
-import { ask } from '../../rpc.js';
+import { ask, call } from '../../rpc.js';
 import { icon } from '../icons.js';
-import { list } from '../list.js';
+import { list, listQuery } from '../list.js';
 import { badge, head, keyHint, panel, split } from '../parts.js';
 import { person } from '../people.js';
 import { holds, user } from '../user.js';
@@ -15,8 +15,17 @@ export const askForClaims = () => holds('desk', 'registrar') && ['claim_list', {
 export const loadWaiting = () =>
   ask({
     'claims?': askForClaims(),
-    'work?': holds('registrar', 'board') && ['desk_getWork', { officer: me.address, asset: me.asset }],
+    'work?': holds('registrar', 'board') && ['desk_getWork', workFrom(listQuery('applicants').skip)],
   });
+
+const workFrom = (skip) => ({ officer: me.address, asset: me.asset, skip });
+
+async function loadAll() {
+  const rows = [];
+  for (let page; !page || (page.applicants.length && rows.length < page.applicantCount); rows.push(...page.applicants))
+    page = await call('desk_getWork', workFrom(rows.length));
+  return rows;
+}
 
 function claimItem(claim) {
   const { address, member, check, isOpen } = claim;
@@ -36,7 +45,7 @@ function claimItem(claim) {
   );
 }
 
-function applicantsPanel({ applicants }) {
+function applicantsPanel({ applicants: rows, applicantCount }) {
   /** @type {import('../list.js').Column[]} */
   const columns = [
     { key: 'member', label: t('members.applicant'), kind: 'person' },
@@ -51,11 +60,9 @@ function applicantsPanel({ applicants }) {
   ];
   const [title, empty] = [t('members.applications'), t('members.nothingWaits')];
   const route = (one) => `members/${one.member}`;
-  return panel(
-    title,
-    null,
-    list({ id: 'applicants', title, empty, columns, rows: applicants, route, key: (one) => one.member }),
-  );
+  const paging = applicantCount > rows.length && { total: applicantCount, loadAll, isFixed: true };
+  const key = (one) => one.member;
+  return panel(title, null, list({ id: 'applicants', title, empty, columns, rows, route, key, ...paging }));
 }
 
 /** @param {{claims: any, work: any}} data */

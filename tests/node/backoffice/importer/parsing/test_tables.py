@@ -5,6 +5,7 @@ from datetime import date
 
 import pytest
 
+from node.backoffice.directory.details import PHONES_MAX
 from node.backoffice.importer.source_data import OldDeposit, OldStanding, Particulars
 from node.common.errors import OperationError
 from node.common.spreadsheets.headings import HEAD_ROWS_MAX
@@ -285,6 +286,14 @@ def test_a_title_with_one_known_word_is_no_row_of_headings(folder):
 def test_savings_are_a_credit(folder):
     reading = folder.read("members", m="ACCT,SHORT NAME,BALANCE\n1,ADA,100.00 CR\n2,BO,1.00 DR\n")
     assert (reading.totals["savings"], is_open(reading)) == (10000, ["balance.sign C3"])
+
+
+@pytest.mark.parametrize("count", [PHONES_MAX, PHONES_MAX + 1])
+def test_phone_numbers_that_are_not_kept_are_noted(folder, count):
+    phones = [f"070000000{n}" for n in range(count)]
+    reading = folder.read("members", m=f"Member No,Name,Phone,Savings\n1,Ada,{'/'.join(phones)},5\n")
+    assert reading.members[0].particulars.phones == tuple(phones[:PHONES_MAX])
+    assert ("cell.contact C2" in found(reading.notes)) == (count > PHONES_MAX)
 
 
 def test_contact_details_are_read_for_the_directory_and_never_stop_an_import(folder):

@@ -77,6 +77,8 @@ export const TEXTS = {
   'loans.missingCover.since': 'Payment reversed',
   'loans.memberFor': 'Member for 1 year|Member for {n} years',
   'loans.memberForMonths': 'Member for under a year',
+  'loans.newestDecisions': 'Newest applications',
+  'loans.earlierDecisions': 'Earlier applications',
   'loans.newRows': 'Number of instalments ({least} to {most})',
   'loans.newSchedule': 'The new schedule',
   'loans.nextInstalment': 'Next instalment',

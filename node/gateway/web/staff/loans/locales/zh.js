@@ -76,6 +76,8 @@ export const TEXTS = {
   'loans.missingCover.since': '还款冲正日',
   'loans.memberFor': '入社 {n} 年',
   'loans.memberForMonths': '入社不满一年',
+  'loans.newestDecisions': '最新的申请',
+  'loans.earlierDecisions': '更早的申请',
   'loans.newRows': '期数（{least} 至 {most}）',
   'loans.newSchedule': '新的还款计划',
   'loans.nextInstalment': '下期还款',

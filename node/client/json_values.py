@@ -13,7 +13,20 @@ from protocol.addresses import format_address, parse_address
 from protocol.codec import Value
 from protocol.errors import Code, Rejected
 from protocol.types import Address
-from protocol.vm.kinds import Anything, Choice, Data, Fields, Flag, Integer, Kind, Many, Maybe, Named, Text
+from protocol.vm.kinds import (
+    Anything,
+    Choice,
+    Data,
+    Field,
+    Fields,
+    Flag,
+    Integer,
+    Kind,
+    Many,
+    Maybe,
+    Named,
+    Text,
+)
 from protocol.vm.records import Record, shape_of, to_value
 
 JSON_INTEGER_MAX: Final = (1 << 53) - 1
@@ -149,6 +162,9 @@ def kind_schema(kind: Kind, *, in_words: bool = False) -> dict[str, Any]:
     match kind:
         case Named() if in_words:
             return {"type": "string", "enum": [choice_json(kind.choice, number) for number in kind.words]}
+        case Named(low=low, high=high) if high <= JSON_INTEGER_MAX:
+            words = ", ".join([f"{number}: {word}" for number, word in kind.words.items()])
+            return {"type": "integer", "minimum": low, "maximum": high, "description": words}
         case Maybe(kind=inner):
             return {"anyOf": [kind_schema(inner, in_words=in_words), {"type": "null"}]}
         case Many(kind=inner, low=low, high=high):
@@ -161,13 +177,7 @@ def kind_schema(kind: Kind, *, in_words: bool = False) -> dict[str, Any]:
         case Fields(fields=fields):
             return {
                 "type": "object",
-                "properties": {
-                    camel(f.name): {
-                        **kind_schema(f.kind, in_words=in_words),
-                        **({"description": f.doc} if f.doc else {}),
-                    }
-                    for f in fields
-                },
+                "properties": {camel(f.name): field_schema(f, in_words=in_words) for f in fields},
                 "required": [camel(f.name) for f in fields if not isinstance(f.kind, Maybe)],
             }
         case Integer(name=name) if name in AMOUNT_NAMES:
@@ -185,10 +195,17 @@ def kind_schema(kind: Kind, *, in_words: bool = False) -> dict[str, Any]:
         case Flag():
             return {"type": "boolean"}
         case _:
-            return {
-                "anyOf": [{"type": one} for one in ("string", "integer", "boolean", "null")],
-                "description": kind.name,
-            }
+            plain = [{"type": one} for one in ("string", "integer", "boolean", "null")]
+            return {"anyOf": [*plain, {"type": "array", "items": {}}], "description": kind.name}
+
+
+def field_schema(field: Field, *, in_words: bool = False) -> dict[str, Any]:
+    """Describe a field as JSON Schema, with its own text before that of its kind."""
+    schema = kind_schema(field.kind, in_words=in_words)
+    if field.doc:
+        of_kind = schema.get("description")
+        schema["description"] = f"{field.doc} ({of_kind})" if of_kind else field.doc
+    return schema
 
 
 def parse_network_address(text: str, hrp: str) -> Address:

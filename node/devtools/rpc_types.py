@@ -13,7 +13,7 @@ _PLAIN: Final = {
 _GENERIC: Final = """
 type RpcMethod = keyof RpcResults;
 type RpcUnwrapped<R> = 0 extends 1 & R ? any : R extends { value: infer V } ? V : R;
-type RpcResult<M extends RpcMethod> = RpcUnwrapped<RpcResults[M]>;
+type RpcResult<M extends RpcMethod> = RpcMethod extends M ? any : RpcUnwrapped<RpcResults[M]>;
 type RpcQuestion = readonly [RpcMethod, object?] | false | 0 | '' | null | undefined;
 type RpcAnswer<Q> = 0 extends 1 & Q
   ? any
@@ -44,7 +44,7 @@ def write_type(schema: dict[str, Any]) -> str:
             return " | ".join(map(json.dumps, values))
         case {"anyOf": choices} | {"oneOf": choices}:
             return " | ".join(map(write_type, choices))
-        case {"type": "array", "prefixItems": items}:
+        case {"type": "array", "items": list(items)}:
             return f"[{', '.join(map(write_type, items))}]"
         case {"type": "array"}:
             return f"Array<{write_type(schema.get('items') or {})}>"

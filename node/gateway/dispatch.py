@@ -105,6 +105,7 @@ class Method(Generic[C]):
         result: a type that msgspec can describe, for the OpenRPC document.
         errors: slugs it may refuse with, beside those that every method shares.
         param_texts: what params mean, where `param_texts.py` does not say it.
+        describe_value: for a result of the type `Read`, returns the JSON Schema of its value.
         access: who may call it; `permissions/guard.py` enforces that.
     """
 
@@ -116,6 +117,7 @@ class Method(Generic[C]):
     errors: tuple[str, ...] = ()
     scope: Scope = Scope.READ
     param_texts: Mapping[str, str] = field(default_factory=dict)
+    describe_value: Callable[[], dict[str, Any]] | None = field(default=None, kw_only=True)
     access: "Access" = field(kw_only=True)
 
 

@@ -5,7 +5,7 @@ What a registry does not know is shown as plain values, never refused.
 """
 
 from functools import cache
-from typing import Any, Self
+from typing import Any, Self, TypedDict
 
 import msgspec
 
@@ -117,6 +117,14 @@ class EventForm(Form):
     fields: Any
 
 
+class BrokenRule(TypedDict):
+    """The rule that a call broke, what it allows, and what was asked."""
+
+    rule: str
+    limit: Any
+    actual: Any
+
+
 class ReceiptForm(Form):
     """What became of a transaction."""
 
@@ -130,7 +138,7 @@ class ReceiptForm(Form):
     results: Any
     events: list[EventForm]
     failed_instruction: int | None
-    reason: Any
+    reason: BrokenRule | None
     raw: str
 
 

@@ -398,7 +398,7 @@ class Web:
 
     @cached_property
     def _document(self) -> bytes:
-        return msgspec.json.encode(describe_for_generators(self._methods))
+        return msgspec.json.encode(describe_for_generators(self._methods, self._service.facts.registry))
 
     async def _explain(self, request: Request) -> Response:
         text = request.path_params["number"]

@@ -358,6 +358,11 @@ class Registry:
             return replace(known[max(known)], version=RETIRED, methods=())
         return known.get(version)
 
+    def list_newest(self) -> list[Contract]:
+        """List the newest version that this software has of each contract, by number."""
+        known = {c.id: c for c in (*self.contracts, *sorted(self.newer, key=lambda c: c.version))}
+        return [known[number] for number in sorted(known)]
+
     def has(self, contract: int, version: int, fingerprint: Hash32) -> bool:
         """Return whether this software has the very version that was decided."""
         found = self.find(contract, version)

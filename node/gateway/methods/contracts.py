@@ -4,6 +4,7 @@ A new query appears in JSON-RPC once `permissions/queries.py` says who may ask i
 """
 
 from collections.abc import Awaitable, Callable
+from functools import partial
 from typing import Annotated, Any, TypeVar
 
 import msgspec
@@ -29,10 +30,8 @@ R = TypeVar("R")
 
 
 def query_methods(registry: Registry) -> tuple[Method[Any], ...]:
-    """Return one method for each query of each contract; of a plugin those of the newest version here."""
-    plugins = {plugin.id: plugin for plugin in sorted(registry.newer, key=lambda c: c.version)}
-    known = {contract.id: contract for contract in registry.contracts} | plugins
-    return tuple(_method(known[number], query) for number in sorted(known) for query in known[number].queries)
+    """Return one method for each query of the newest version of each contract."""
+    return tuple(_method(one, query) for one in registry.list_newest() for query in one.queries)
 
 
 def _method(contract: Contract, query: Query) -> Method[Any]:
@@ -56,8 +55,16 @@ def _method(contract: Contract, query: Query) -> Method[Any]:
     texts = {camel(field.name): field.doc for field in query.arguments}
     if isinstance(contract, Module):
         texts = {camel(f.name): f.doc or _explain_param(f) for f in query.arguments}
-    access = get_query_access(contract, query)
-    return Method(name, params, Read, query.doc, _runner(contract, query), access=access, param_texts=texts)
+    return Method(
+        name,
+        params,
+        Read,
+        query.doc,
+        _runner(contract, query),
+        param_texts=texts,
+        describe_value=partial(kind_schema, query.result, in_words=isinstance(contract, Module)),
+        access=get_query_access(contract, query),
+    )
 
 
 def _explain_param(field: Field) -> str:

@@ -18,11 +18,18 @@ from node.gateway.events import EVENTS_MAX, RETENTION_BLOCKS, SUBSCRIPTIONS_MAX
 from node.gateway.permissions.common import MANAGEMENT, PUBLIC
 from node.gateway.schemas import Form, ValidatorForm, epoch_form
 from node.gateway.service import Call
+from protocol.contracts.registry.upgrades import get_versions
 from protocol.params import BLOCK_BYTES_MAX, BLOCK_TXS_MAX, TX_SIGNED_BYTES_MAX
+from protocol.vm.contract import RETIRED
+from protocol.vm.view import View
 
 
 class NodeInfo(Form):
-    """What this node and its chain are. `commit` is that of the gateway's source, or null if unknown."""
+    """What this node and its chain are.
+
+    `features` names the contracts and modules that the chain runs. `commit` is that of the gateway's source,
+    or null if unknown.
+    """
 
     version: str
     chain_id: str
@@ -122,9 +129,18 @@ async def get_info(call: Call, params: NoParams) -> NodeInfo:
         record.validators,
         facts.hrp,
         facts.genesis.is_dev,
-        [contract.name for contract in facts.registry.contracts],
+        _list_features(call),
         call.service.commit or None,
     )
+
+
+def _list_features(call: Call) -> list[str]:
+    """Name the running contracts. One that is not installed here has no name, and must not fail the call."""
+    registry = call.facts.registry
+    with call.store.view() as state:
+        versions = {one.id: one.version for one in registry.contracts} | dict(get_versions(View(state)))
+    running = [registry.find(number, version) for number, version in versions.items() if version != RETIRED]
+    return [contract.name for contract in running if contract is not None]
 
 
 async def get_status(call: Call, params: NoParams) -> NodeStatus:

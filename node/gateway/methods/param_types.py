@@ -34,4 +34,4 @@ class Read(msgspec.Struct, rename="camel", omit_defaults=True):
 
     height: int
     value: Any
-    proof: Any = None
+    proof: None = None

@@ -1,5 +1,6 @@
 """The table of all methods of a gateway: the explicit ones, and the queries of the chain's contracts."""
 
+from functools import cache
 from typing import Any, cast
 
 import msgspec
@@ -167,11 +168,15 @@ def build_methods(registry: Registry) -> tuple[Method[Any], ...]:
         *query_methods(registry),
     ]
 
+    @cache
+    def write_document() -> msgspec.Raw:
+        return msgspec.Raw(msgspec.json.encode(describe(guarded, registry)))
+
     async def discover(call: Call, params: NoParams) -> Any:
-        return document
+        return write_document()
 
     methods.append(
         Method("rpc.discover", NoParams, dict[str, Any], "This document.", discover, access=PUBLIC)
     )
-    document = msgspec.Raw(msgspec.json.encode(describe(methods)))
-    return tuple(map(guard, methods))
+    guarded = tuple(map(guard, methods))
+    return guarded

@@ -32,12 +32,12 @@ export async function trial(calls) {
     head: ['chain_getHeader'],
   });
   const gasPrice = fee?.price ?? 0;
-  const free = Math.min(account.freeGas, Limit.TX_GAS);
+  const free = Math.min(Number(account.freeGas), Limit.TX_GAS);
   const most = Math.max(Math.floor(free * 0.9), gasPrice ? TRIAL_GAS_BOUGHT : GAS_SPARE);
   const until = Math.floor(head.time / 1000) + LIFE_SECONDS;
   const receipt = await call('tx_simulate', { tx: hex(encodeBody({ calls, until, gas: most, gasPrice })) });
   const gas = Math.min(most, Math.ceil(receipt.gas * 1.3) + GAS_SPARE);
-  const cost = (BigInt(Math.max(0, gas - account.freeGas)) * BigInt(gasPrice) + 999_999n) / 1_000_000n;
+  const cost = (BigInt(Math.max(0, gas - Number(account.freeGas))) * BigInt(gasPrice) + 999_999n) / 1_000_000n;
   return { receipt, gas, gasPrice, fee: cost > 0n && price(cost, fee.asset) };
 }
 

@@ -41,6 +41,7 @@ from protocol.builtins import REGISTRY
 from protocol.chain.evidence import decode_evidence
 from protocol.errors import Code, Rejected
 from protocol.types import Height
+from tests.node.gateway.answer_schemas import watch_answers
 from tests.node.small_chain import SmallChain
 
 APP = "https://app.example"
@@ -161,6 +162,14 @@ class Caller:
     def call(self, method: str, **params: Any) -> Any:
         answer = self.post({"jsonrpc": "2.0", "method": method, "params": params, "id": 1})
         return answer["result"] if "result" in answer else answer["error"]
+
+
+@pytest.fixture(autouse=True)
+def answers_match_their_schemas(monkeypatch: pytest.MonkeyPatch) -> Iterator[list[str]]:
+    """Fail a test of this folder in which a gateway's result departs from the OpenRPC document."""
+    mismatches = watch_answers(monkeypatch)
+    yield mismatches
+    assert not mismatches, "\n".join(sorted(set(mismatches)))
 
 
 @pytest.fixture

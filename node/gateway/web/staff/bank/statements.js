@@ -75,7 +75,7 @@ async function postPart({ account }) {
     own: ['auth_account', { address: me.address }],
   });
   if (!part) return reload();
-  const gas = Math.floor(Math.min(own.freeGas, Limit.TX_GAS) * 0.9);
+  const gas = Math.floor(Math.min(Number(own.freeGas), Limit.TX_GAS) * 0.9);
   const calls = writeRequest({ calls: [{ ...part.call, method: 'bank.post' }] });
   const say = (_, { isDone }) => t(isDone ? 'bank.done.part' : 'bank.effect.part');
   offer(encodeBody({ calls, until: me.coop.time + PART_LIFE_SECONDS, gas }), { say });

@@ -1,4 +1,4 @@
-"""What operators and members meet on three nodes: rest, a warm start, one payment, far too many payments.
+"""What people meet on a small cluster: rest, a warm start, a reset, one payment, far too many payments.
 
 ./scripts/bench running
 
@@ -7,9 +7,11 @@ warm start and 50 ms on an idle chain, `coop pay` takes 0.6 s, and `coop me` 0.3
 % of the best rate.
 """
 
+import os
 import resource
 import subprocess
 import sys
+import tempfile
 import time
 from pathlib import Path
 from statistics import median
@@ -17,7 +19,8 @@ from statistics import median
 from node.devtools.localnet.cluster import LocalNet
 from node.devtools.localnet.load.run import run_load
 from node.devtools.localnet.processes import cpu_seconds, resident_bytes
-from tests.bench.measure import LOW_RATE, SECONDS, local_cluster
+from node.testing import Cluster
+from tests.bench.measure import LOW_RATE, SECONDS, local_cluster, read_cpu_seconds
 from tests.bench.peer_coopd import BATCH, OUTSTANDING
 from tests.cluster.real_cluster import coop, coopd, leader_of, wait_served
 
@@ -82,6 +85,37 @@ def show_calm():
         show_rest(net, "wan")
 
 
+def show_reset():
+    """Compare in turns, and count the CPU time of every process that takes part."""
+
+    def count_all_cpu():
+        return read_cpu_seconds(os.getpid()) + sum(map(cpu_seconds, LocalNet.open(home).processes))
+
+    def measure(work):
+        before = count_all_cpu()
+        return time_it(work), count_all_cpu() - before
+
+    for scenario in ("plain", "village"):
+        with (
+            tempfile.TemporaryDirectory() as folder,
+            Cluster(home := Path(folder), scenario=scenario) as cluster,
+        ):
+            up = [sys.executable, "-m", "node", "localnet", "up", "--detach", "--home", home]
+            found = {"warm start": [], "reset": []}
+            for _ in range(3):
+                LocalNet.open(home).stop()
+                time.sleep(1)  # The supervisor reaps the nodes, whose CPU time then counts as its own.
+                found["warm start"].append(
+                    measure(lambda: subprocess.run(up, check=True, capture_output=True))
+                )
+                stopped = sum(map(cpu_seconds, LocalNet.open(home).processes))
+                seconds, cpu = measure(cluster.reset)
+                found["reset"].append((seconds, cpu + stopped))
+        for name, runs in found.items():
+            seconds, cpu = map(median, zip(*runs, strict=True))
+            print(f"{name} of four nodes, {scenario}: {seconds:.1f} s, CPU {cpu:.1f} s")
+
+
 def show_overload():
     with local_cluster() as net:
         best = run_load(net, 2 * SECONDS, 0, OUTSTANDING, BATCH, len).tps
@@ -97,4 +131,5 @@ def show_overload():
 
 if __name__ == "__main__":
     show_calm()
+    show_reset()
     show_overload()

@@ -2,6 +2,7 @@
 
 import json
 import platform
+import re
 import runpy
 import shutil
 import subprocess
@@ -40,6 +41,30 @@ def make_repository(folder: Path) -> Path:
     return folder
 
 
+def install(home: Path, wheels: Path, *wanted: str | Path) -> dict[str, str]:
+    """Install into a new virtual environment; returns the variables of a shell that uses it."""
+    subprocess.run([sys.executable, "-m", "venv", "--without-pip", home / ".venv"], check=True)
+    pip = [sys.executable, "-m", "pip", "--python", home / ".venv/bin/python", "install", "--no-compile"]
+    done = subprocess.run(
+        [*pip, "--no-index", "--find-links", wheels, *wanted], cwd=home, capture_output=True, text=True
+    )
+    assert done.returncode == 0, done.stdout + done.stderr
+    return {"HOME": str(home), "PATH": str(home / ".venv/bin"), "LANG": "C.UTF-8"}
+
+
+@pytest.mark.slow
+def test_the_manuals_cluster_tests_pass_with_the_installed_wheel(release: Path, tmp_path_factory) -> None:
+    wheels, home = release.with_name("wheels"), tmp_path_factory.mktemp("home")
+    package = runpy.run_path(str(ROOT / "scripts/package"))
+    lock, python = package["pick"](["pytest"]), "{}.{}".format(*sys.version_info)
+    more = package["fetch_wheels"](lock, python, platform.machine(), package["fetch_tools"](lock))
+    environment = install(home, wheels, "--find-links", more, "pytest", next(wheels.glob("coopd-*.whl")))
+    (example,) = re.findall(r"(?s)```python\n(.*?)```", (ROOT / "docs/developers/testing.md").read_text())
+    assert len(example.splitlines()) <= 25
+    (home / "test_coop.py").write_text(example)
+    assert " 2 passed" in run_in_shell("pytest --basetemp t", home, environment)
+
+
 @pytest.mark.parametrize("source", ["wheel", "git"])
 def test_the_quick_start_runs_from_an_installation_by_pip(
     release: Path, tmp_path_factory: pytest.TempPathFactory, source: str
@@ -52,16 +77,10 @@ def test_the_quick_start_runs_from_an_installation_by_pip(
     else:
         url = f"git+{checkout.as_uri()}"
         wanted, origin = ["--find-links", fetch_build_wheels(), url], "vcs_info"
-    subprocess.run([sys.executable, "-m", "venv", "--without-pip", home / ".venv"], check=True)
-    pip = [sys.executable, "-m", "pip", "--python", home / ".venv/bin/python", "install", "--no-compile"]
-    done = subprocess.run(
-        [*pip, "--no-index", "--find-links", wheels, *wanted], cwd=home, capture_output=True, text=True
-    )
-    assert done.returncode == 0, done.stdout + done.stderr
+    environment = install(home, wheels, *wanted)
     (installed,) = home.glob(".venv/lib/python*/site-packages/coopd-*/direct_url.json")
     assert origin in json.loads(installed.read_text())
 
-    environment = {"HOME": str(home), "PATH": str(home / ".venv/bin"), "LANG": "C.UTF-8"}
     imported = run_in_shell("python -c 'import node.cli; print(node.cli.__file__)'", home, environment)
     assert Path(imported.strip()).is_relative_to(home)
     version = run_in_shell("coopd --version 2>&1", home, environment)

@@ -5,7 +5,7 @@ from contextlib import contextmanager
 from typing import Final
 
 from node.backoffice.directory.items import FINDING_TOPIC, Document, Item
-from node.backoffice.directory.reading import Files, find_document, list_directory_nodes
+from node.backoffice.directory.reading import Files, find_document
 from node.backoffice.directory.search import SearchIndex
 from node.common.rpc_errors import RpcFailure
 from node.gateway.service import Call
@@ -21,9 +21,10 @@ UNAVAILABLE: Final = ("directory.not_here", "directory.loading")
 
 
 def has_directory(call: Call) -> bool:
-    """Return whether this node serves the directory."""
+    """Return whether this node serves the directory, or is still loading it."""
+    directory = call.service.directory
     with call.view() as view:
-        return call.service.directory.find_vault(view) is not None
+        return directory.find_vault(view) is not None or directory.is_starting(view)
 
 
 def find_names(call: Call, accounts: Iterable[Address]) -> dict[Address, str]:
@@ -93,8 +94,7 @@ def open_files(call: Call) -> Iterator[Files]:
     directory = call.service.directory
     with call.view() as view:
         if (files := directory.open_files(view)) is None:
-            is_here = directory.state is not None and directory.state.account in list_directory_nodes(view)
-            raise RpcFailure("directory.loading" if is_here else "directory.not_here")
+            raise RpcFailure("directory.loading" if directory.is_starting(view) else "directory.not_here")
         yield files
 
 
@@ -107,6 +107,8 @@ async def load_index(call: Call) -> SearchIndex:
     directory = call.service.directory
     await directory.refresh()
     with call.view() as view:
+        if directory.is_starting(view):
+            raise RpcFailure("directory.loading")
         if directory.find_vault(view) is None:
             return SearchIndex()
         if directory.index.count_behind(view) > FILES_BEHIND_MAX:

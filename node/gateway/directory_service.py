@@ -13,9 +13,11 @@ from typing import Final
 
 from node.backoffice.directory.items import Item
 from node.backoffice.directory.reading import Files, list_directory_nodes
+from node.backoffice.directory.saved_index import encode_index, load_saved_index
 from node.backoffice.directory.search import SearchIndex
 from node.backoffice.directory.vault import DirectoryVault
 from node.common.ipc.directory_messages import DIRECTORY_ITEMS_MAX, AskDirectory, DirectoryState
+from node.common.log import get_logger
 from node.common.rpc_errors import RpcFailure
 from node.gateway.daemon_client import DaemonClient, DaemonUnreachable
 from node.store.store import Store
@@ -41,6 +43,8 @@ ITEM_BYTES_MIN: Final = 4_096
 REFRESH_SECONDS: Final = 1.0
 PAUSE_SECONDS: Final = 0.002
 """Between two steps of loading the index in the background."""
+UNSAVED_FILES_MAX: Final = 500
+"""When the index has read more files since it was saved, it is saved again."""
 
 
 class DailyQuota:
@@ -115,6 +119,8 @@ class DirectoryService:
         self._store, self._daemon, self._home = store, daemon, home
         self._vault: DirectoryVault | None = None
         self._suspects: set[Address] = set()
+        self._unsaved_revision: int | None = None
+        """The revision at which the disk last refused the index."""
 
     async def refresh(self, copy: tuple[bytes, ...] = ()) -> int:
         """Ask the daemon for the state; without an answer the last one stays.
@@ -135,11 +141,22 @@ class DirectoryService:
         """Take the daemon's state."""
         if self.state is None or (state.key, state.stored) != (self.state.key, self.state.stored):
             self._vault = DirectoryVault(self._home, SecretKey(state.key)) if state.key else None
+            if self._vault is not None and not self.index.revision:
+                self.index = load_saved_index(self._vault, self._store)
             self.index.retry_incomplete()
         if not any(node.account == state.account for node in state.nodes):
             self.index = SearchIndex()
             self.parts.clear()
         self.state = state
+
+    def is_starting(self, view: View) -> bool:
+        """Return whether this node does not serve the directory yet, although a state may give it the role.
+
+        Until the daemon has answered, the gateway cannot tell whether its node is one of the holders.
+        """
+        if self.state is None:
+            return bool(list_directory_nodes(view))
+        return self._vault is None and auth.holds_role(view, Address(self.state.account), DIRECTORY)
 
     def find_vault(self, view: View) -> DirectoryVault | None:
         """Return the vault, or None unless this node serves the directory and holds its role in a state."""
@@ -167,6 +184,23 @@ class DirectoryService:
             self.index.follow(files)
         return True
 
+    async def save_index(self) -> None:
+        """Save an index that is up to date, if the saved one is far behind or the daemon has wiped it."""
+        index = self.index
+        with self._store.view() as state:
+            vault, head = self.find_vault(View(state)), state.head
+            if vault is None or index.count_behind(View(state)) or not index.names:
+                return
+        if index.revision == self._unsaved_revision:
+            return
+        try:
+            if index.unsaved > UNSAVED_FILES_MAX or not vault.list_indexes():
+                content, index.unsaved = encode_index(index, head), 0
+                await asyncio.to_thread(vault.save_index, index.revision, content)
+        except OSError as failure:  # The next start is slower, and nothing else depends on the file.
+            self._unsaved_revision = index.revision
+            get_logger("directory").warning("directory.index_not_saved", why=str(failure))
+
     async def run(self, next_block: Callable[[], Awaitable[object]]) -> None:
         """Keep the key and the index up to date, so that no search has to wait for them; for ever."""
         while True:
@@ -176,6 +210,7 @@ class DirectoryService:
                 await self.refresh()
                 while self.follow():  # noqa: ASYNC110
                     await asyncio.sleep(PAUSE_SECONDS)
+                await self.save_index()
             else:
                 await next_block()
             await asyncio.sleep(REFRESH_SECONDS)

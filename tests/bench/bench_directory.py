@@ -31,6 +31,7 @@ from node.backoffice.directory.vault import DirectoryVault, derive_vault_key
 from node.client.signers import sign_proof
 from node.common.ipc.directory_messages import AskDirectory
 from node.gateway.access import LOCAL_NAMES, AccessPolicy
+from node.gateway.directory_service import DirectoryService
 from node.gateway.methods.table import build_methods
 from node.gateway.metrics_page import Exposition
 from node.gateway.page_files import Site
@@ -101,7 +102,7 @@ def count_private_mb():
 def timed(what, work):
     began = time.process_time()
     result = work()
-    print(f"{what:<44}{time.process_time() - began:8.1f} s of CPU", flush=True)
+    print(f"{what:<44}{time.process_time() - began:8.3f} s of CPU", flush=True)
     return result
 
 
@@ -138,7 +139,10 @@ def measure(home, members):
     before = count_private_mb()
     state = timed("the daemon's pass over all files", lambda: keeper(AskDirectory()))
     service.directory.adopt(state)
-    timed("the gateway's loading of the index", lambda: list(iter(service.directory.follow, False)))
+    timed("the gateway's rebuilding of the index", lambda: list(iter(service.directory.follow, False)))
+    timed("saving the index", lambda: asyncio.run(service.directory.save_index()))
+    service.directory = DirectoryService(store, daemon, home)
+    timed("loading the saved index", lambda: service.directory.adopt(state))
     assert len(service.directory.index.names) == members
     name = invent(members)[0].name.split()
     calls = {

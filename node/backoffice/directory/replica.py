@@ -35,6 +35,8 @@ class Replica:
         self.missing: dict[Address, dict[Hash32, int]] = {}
         self.missing_count = self.recovered = self.revision = 0
         self._erased: dict[Address, int] = {}
+        self._erased_revision = 0
+        """A search index from before this revision may have the name of somebody who was erased."""
         self._is_first_pass, self._has_news = True, False
 
     def follow(self, view: View, time_ms: int) -> bool:
@@ -52,6 +54,8 @@ class Replica:
         if len(changed) == FILES_AT_ONCE:
             return False
         self._wipe_erased_uploads()
+        if self._erased_revision:  # After every block, since the gateway may have been saving an older one.
+            self.vault.wipe_indexes(below=self._erased_revision)
         if self._is_first_pass:
             for account in self.vault.list_accounts():
                 if len(account) == 20 and find_file(view, account) is None:
@@ -83,6 +87,7 @@ class Replica:
             vault.wipe_filed(account, unnamed)
         if (file := find_file(view, account)) is not None and file.erased:
             self._erased[account] = file.erased
+            self._erased_revision = max(self._erased_revision, file.revision)
 
     def _file_upload(self, account: Address, commitment: Hash32) -> bool:
         item = self.vault.find_upload(commitment)

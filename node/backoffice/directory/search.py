@@ -12,7 +12,7 @@ import re
 import unicodedata
 from collections.abc import Iterable
 from itertools import islice
-from typing import Final
+from typing import Final, NamedTuple
 
 from node.backoffice.directory.details import (
     PHONE_KEY_DIGITS,
@@ -100,20 +100,38 @@ def _make_line(details: Details, contacts: Contacts) -> str:
     return "".join([*words, *[f"\t{mark}{value}" for mark, value in exact if value], "\t"])
 
 
+class IndexContent(NamedTuple):
+    """All that an index knows.
+
+    Args:
+        incomplete: the accounts of which something was missing when their files were read.
+    """
+
+    revision: int
+    names: dict[Address, str]
+    pages: list[str]
+    incomplete: set[Address]
+
+
 class SearchIndex:
     """The names and numbers of all records that a node has.
 
     Attributes:
         revision: of the directory, up to which it has read the files.
         names: each person's name as it is written.
+        unsaved: the number of files that it has read since it was loaded or saved.
     """
 
-    def __init__(self) -> None:
-        self.revision = 0
-        self.names: dict[Address, str] = {}
-        self._pages = [""] * 256
-        self._incomplete: set[Address] = set()
+    def __init__(self, content: IndexContent | None = None) -> None:
+        content = content or IndexContent(0, {}, [""] * 256, set())
+        self.revision, self.names, self._pages, self._incomplete = content
+        self.unsaved = 0
         self._again: set[Address] = set()
+
+    @property
+    def content(self) -> IndexContent:
+        """Return all that it knows, without copying it."""
+        return IndexContent(self.revision, self.names, self._pages, self._incomplete | self._again)
 
     def count_behind(self, view: View) -> int:
         """Return at most how many files must be read before it agrees with a state."""
@@ -134,6 +152,7 @@ class SearchIndex:
         self._incomplete.clear()
 
     def _read(self, files: Files, account: Address) -> None:
+        self.unsaved += 1
         self._remove(account)
         if (record := files.read_record(account)) is None:
             return

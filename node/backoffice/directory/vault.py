@@ -2,11 +2,12 @@
 
     directory/files/<account>/  the items that the chain names in that account's file
     directory/uploads/          items that no transaction has named yet
+    directory/index/<revision>  the gateway's search index
     directory/time              the time of the newest block that the folder has followed
     directory/dismissed         the time of the block at which the node found its role ended
     directory/restarts          the restarts of the chain that the folder has followed
 
-Each folder is a `Vault`. The gateway adds uploads and reads; only the daemon moves and wipes.
+Each folder of items is a `Vault`. The gateway adds uploads and reads; only the daemon moves and wipes items.
 """
 
 import errno
@@ -18,8 +19,9 @@ from pathlib import Path
 from typing import Final
 
 from node.backoffice.directory.items import Item
+from node.common.config import VERSION
 from node.common.errors import OperationError
-from node.common.files import write_whole
+from node.common.files import wipe, write_unsynced, write_whole
 from node.store.backup.data_directory import MEMBER_DIRECTORY
 from node.store.environment import DISK_FREE_BYTES_MIN, free_disk_bytes
 from node.wallet.kyc_vault import SALT_BYTES, KycRecord, Vault
@@ -52,6 +54,7 @@ class DirectoryVault:
         self.folder, self._key = home / MEMBER_DIRECTORY, key
         self._files = self.folder / "files"
         self._uploads = Vault(self.folder / "uploads", key)
+        self._indexes = self.folder / "index"
 
     def _open_file(self, account: Address) -> Vault:
         return Vault(self._files / account.hex(), self._key)
@@ -91,7 +94,10 @@ class DirectoryVault:
 
     def check_room(self, items: Sequence[Item]) -> None:
         """Refuse uploads that would leave the node too little of its disk: `OSError`."""
-        if free_disk_bytes(self.folder.parent) - sum(len(item.raw) for item in items) < DISK_RESERVE_BYTES:
+        self._check_free(sum(len(item.raw) for item in items))
+
+    def _check_free(self, size_bytes: int) -> None:
+        if free_disk_bytes(self.folder.parent) - size_bytes < DISK_RESERVE_BYTES:
             raise OSError(errno.ENOSPC, os.strerror(errno.ENOSPC))
 
     def add_uploads(self, items: Sequence[Item], now: int) -> None:
@@ -137,11 +143,41 @@ class DirectoryVault:
 
     def wipe_all(self) -> None:
         """Destroy all keys, and then the whole folder."""
+        self.wipe_indexes()
         for path in self.folder.rglob("*.key"):
             with path.open("r+b") as file:
                 file.write(bytes(path.stat().st_size))
         os.sync()
         shutil.rmtree(self.folder)
+
+    # --- the search index
+
+    def list_indexes(self) -> list[int]:
+        """List the revisions of the saved search indexes, of which there is normally one."""
+        with suppress(FileNotFoundError):
+            return sorted(int(name) for name in os.listdir(self._indexes) if name.isdecimal())
+        return []
+
+    def load_index(self) -> bytes | None:
+        """Return the content of the newest saved index, or None if there is none that is intact."""
+        with suppress(OSError, OperationError):
+            for revision in self.list_indexes()[-1:]:
+                return self._uploads.unseal_file(self._indexes / str(revision), _bind_index(revision))
+        return None
+
+    def save_index(self, revision: int, content: bytes) -> None:
+        """Replace the saved index. It has no draft, which an erasure might miss; half a file is damaged."""
+        self.wipe_indexes()
+        self._check_free(len(content))
+        self._indexes.mkdir(mode=0o700, exist_ok=True)
+        write_unsynced(self._indexes / str(revision), self._uploads.seal(content, _bind_index(revision)))
+
+    def wipe_indexes(self, below: int | None = None) -> None:
+        """Destroy the saved indexes, or those that are older than a revision."""
+        for revision in self.list_indexes():
+            if below is None or revision < below:
+                with suppress(FileNotFoundError):  # Both the daemon and the gateway wipe them.
+                    wipe(self._indexes / str(revision))
 
     # --- how far the chain was followed
 
@@ -181,6 +217,11 @@ class DirectoryVault:
     def forget_dismissal(self) -> None:
         """Record that the node holds the role."""
         (self.folder / "dismissed").unlink(missing_ok=True)
+
+
+def _bind_index(revision: int) -> bytes:
+    """Another release may index a name differently, so it must not be able to open the file."""
+    return f"search index {VERSION} {revision}".encode()
 
 
 def _open(place: Vault, commitment: bytes) -> Item | None:

@@ -2,6 +2,7 @@
 
 import asyncio
 from base64 import b64decode, b64encode
+from dataclasses import replace
 from functools import partial
 from types import SimpleNamespace
 
@@ -11,10 +12,13 @@ from node.backoffice.audit import confirmation_rounds
 from node.backoffice.directory.details import FIELD_CHARS_MAX, Contacts, Details
 from node.backoffice.directory.items import ATTACHMENT_BYTES_MAX, NOTE_CHARS_MAX, RECORD_BYTES_MAX
 from node.backoffice.directory.pending import collect_pending_commitments
+from node.backoffice.directory.saved_index import encode_index
 from node.client.directory_calls import read_calls
 from node.client.json_values import from_hex, to_hex
 from node.client.signers import sign_proof
+from node.common.ipc.directory_messages import AskDirectory, DirectoryState
 from node.gateway import directory_access, directory_service, officer_views
+from node.gateway.daemon_client import DaemonUnreachable
 from node.gateway.directory_service import OWN_UPLOADS_MAX, PAYEE_LOOKUPS_MAX
 from node.gateway.methods.directory import DOCUMENTS_PAGE_ROWS
 from node.gateway.methods.directory_uploads import PART_BYTES_MAX, RECORDS_AT_ONCE_MAX, TAGS_AT_ONCE_MAX
@@ -481,12 +485,121 @@ def test_a_search_is_refused_while_a_large_index_loads_in_the_background(office,
     async def load():
         directory = office.gateway.service.directory
         task = asyncio.create_task(directory.run(asyncio.Event().wait))
-        while len(directory.index.names) < len(PEOPLE) and not task.done():
+        while not office.keeper.vault.list_indexes() and not task.done():
             await asyncio.sleep(0)
         task.cancel()
 
     asyncio.run(load())
     assert sorted(office.find("tum")) == [10, 11]
+
+
+def restart_gateway(office):
+    service = office.gateway.service
+    service.directory = directory_service.DirectoryService(service.store, office.gateway.daemon, service.home)
+    return service.directory
+
+
+@pytest.mark.parametrize("has_answered", [False, True])
+def test_a_node_that_is_starting_never_says_that_somebody_does_not_exist(office, has_answered):
+    def starting(request):
+        if not has_answered:
+            raise DaemonUnreachable("starting", sent=False)
+        return DirectoryState(NODE)
+
+    def has_directory():
+        return office.ask("till", "staff_getSession", address=office.at("till"))["hasDirectory"]
+
+    restart_gateway(office)
+    office.gateway.daemon.directory = starting
+    assert office.ask("till", "directory_search", text="tumaini") == "directory.loading"
+    assert office.ask(WANG, "directory_findPayee", text="LS/0077") == "directory.loading"
+    payees = [{"member": 10, "name": "Somebody Else"}]
+    assert office.ask(WANG, "directory_checkPayees", payees=payees) == "directory.loading"
+    assert office.ask("till", "directory_putNote", text="A note") == "directory.loading"
+    assert has_directory(), "the page keeps this answer"
+    office.gateway.daemon.directory = lambda request: DirectoryState(bytes(20))
+    assert office.find("10") == [10] and not has_directory()
+    office.gateway.daemon.directory = office.keeper
+    assert sorted(office.find("tumaini")) == [10, 11]
+
+
+def save_index(office):
+    """Do what the gateway does in the background, and return the saved files."""
+    office.find("anybody")
+    asyncio.run(office.gateway.service.directory.save_index())
+    return list(office.keeper.vault.folder.glob("index/*"))
+
+
+def count_read_at_start(office):
+    directory = restart_gateway(office)
+    assert sorted(office.find("tumaini")) == [10, 11] and office.find("小明") == [12]
+    return directory.index.unsaved
+
+
+def test_a_start_reads_only_the_files_that_changed_since_the_index_was_saved(office, monkeypatch):
+    assert count_read_at_start(office) == len(PEOPLE)
+    (file,) = save_index(office)
+    assert b"umaini" not in file.read_bytes()
+    assert count_read_at_start(office) == 0 and office.find("0711 222333") != []
+    monkeypatch.setattr(directory_service, "UNSAVED_FILES_MAX", 1)
+    office.onboard("first", {"name": "Zawadi Njeri"})
+    assert save_index(office) == [file]
+    assert count_read_at_start(office) == 1 and office.find("zawadi") == [13]
+    office.onboard("second", {"name": "Baraka Njeri"})
+    assert file not in save_index(office) and count_read_at_start(office) == 0
+
+
+def test_an_item_that_was_missing_from_the_saved_index_is_read_when_it_has_arrived(office):
+    vault, account = office.keeper.vault, person(WANG).address
+    items = [vault.find(account, one) for one in vault.list_filed(account)]
+    vault.wipe_filed(account, vault.list_filed(account))
+    assert save_index(office) and office.find("小明") == []
+    vault.store(items)
+    assert count_read_at_start(office) == 1
+
+
+@pytest.mark.parametrize("fault", ["flipped", "cut", "empty", "renamed", "release", "block", "height"])
+def test_a_damaged_or_stale_index_is_rebuilt(office, monkeypatch, fault):
+    (file,), data = save_index(office), b""
+    if fault in ("flipped", "cut"):
+        data = file.read_bytes()[:-1] + (bytes([file.read_bytes()[-1] ^ 1]) if fault == "flipped" else b"")
+    if fault == "renamed":
+        file.rename(file.with_name("999"))
+    elif fault == "release":
+        monkeypatch.setattr("node.backoffice.directory.vault.VERSION", "9.9.9")
+    elif fault in ("block", "height"):  # It has followed a block that was given up.
+        index, head = office.gateway.service.directory.index, office.gateway.service.store.head()
+        lost = replace(head, block_id=bytes(32), height=head.height + (fault == "height"))
+        office.keeper.vault.save_index(index.revision, encode_index(index, lost))
+    else:
+        file.write_bytes(data)
+    assert count_read_at_start(office) == len(PEOPLE)
+    assert len(save_index(office)) == 1 and count_read_at_start(office) == 0
+
+
+def test_an_erasure_destroys_the_saved_index_even_without_a_gateway(office, tmp_path):
+    coop, vault = office.coop, office.keeper.vault
+    office.onboard("gone", {"name": "Zawadi Njeri"})
+    coop.do(person("gone"), c("members.decline", 13))
+    coop.wait(DAY + 5)
+    (file,), before = save_index(office), vault.load_index()
+    assert b"Zawadi" in before
+    (tmp_path / "same blocks").hardlink_to(file)
+    coop.do(coop.registrar, c("directory.erase", person("gone")))
+    office.keeper(AskDirectory())
+    assert vault.list_indexes() == [] and not any((tmp_path / "same blocks").read_bytes())
+    asyncio.run(office.gateway.service.directory.save_index())
+    assert vault.list_indexes() == [], "the index in memory has not followed the erasure yet"
+    vault.save_index(int(file.name), before)  # A gateway was saving at that moment.
+    office.keeper(AskDirectory())
+    assert vault.list_indexes() == []
+    assert len(save_index(office)) == 1 and b"awadi" not in vault.load_index()
+    assert count_read_at_start(office) == 0 and office.find("zawadi") == []
+
+
+def test_a_full_disk_leaves_the_index_unsaved_and_the_search_working(office, monkeypatch):
+    monkeypatch.setattr("node.backoffice.directory.vault.free_disk_bytes", lambda _: 1_000)
+    assert save_index(office) == [] and office.find("小明") == [12]
 
 
 def test_many_records_are_uploaded_at_once_unless_the_disk_is_almost_full(office, monkeypatch):

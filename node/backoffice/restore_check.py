@@ -1,13 +1,17 @@
 """Compare a restored data directory with what the ledger names, and list what is still missing."""
 
 from collections.abc import Iterator
-from contextlib import closing
+from contextlib import closing, suppress
+from pathlib import Path
 
 from node.backoffice.directory.backup import count_missing
 from node.backoffice.directory.reading import find_document
 from node.common.config import Config
 from node.common.i18n.message import _
 from node.store.backup.data_directory import FINDING_TEXTS, UNOPENED
+from node.store.backup.folder import BackupFolder
+from node.store.backup.history import lacks_history
+from node.store.backup.last_backup import load_last_backup
 from node.store.backup.omissions import Omission, find_registers, find_set_aside
 from node.store.backup.private_files import find_own_address
 from node.store.store import Store
@@ -18,16 +22,32 @@ from protocol.contracts.directory.records import DIRECTORY
 from protocol.vm.view import View
 
 
-def list_still_missing(config: Config) -> list[Omission]:
-    """List what a node lacks after a restore or an `unseal`."""
+def list_still_missing(config: Config, backup: BackupFolder | None = None) -> list[Omission]:
+    """List what a node lacks after a restore or an `unseal`; by default compared with its latest backup."""
+    if backup is None and (last := load_last_backup(config)) is not None:
+        backup = BackupFolder(Path(last.place))
     with closing(Store.open(config.store_path, readonly=True)) as store:
-        found = list(_find_items(config, store))
+        found = [*_find_items(config, store), *_find_history(store, backup)]
         if (config.home / UNOPENED).exists():  # The texts of findings and a founder's register may be in it.
             what, why = _("Still missing: the private files."), _("they are still sealed after the restore.")
             do = _("ask a director to enter the recovery key: coopd backup unseal")
             return [Omission("unopened", what, why, do), *found]
         found += _find_texts(config, store)
     return [*found, *find_registers(config, find_public_half(config.home)), *find_set_aside(config)]
+
+
+def _find_history(store: Store, backup: BackupFolder | None) -> Iterator[Omission]:
+    with suppress(OSError):  # The backup's disk need not be available.
+        if backup is not None and lacks_history(store, backup):
+            yield Omission(
+                "history",
+                _(
+                    "Still missing: the statements, receipts and reports up to block {height:,}.",
+                    height=store.base(),
+                ),
+                _("this node began with a snapshot."),
+                _("once the node is running: coopd backup restore-history FOLDER"),
+            )
 
 
 def _find_items(config: Config, store: Store) -> Iterator[Omission]:

@@ -7,6 +7,7 @@ with NO_COLOR.
 import errno
 import os
 import sys
+import time
 import warnings
 from collections.abc import Callable, Iterable
 from itertools import pairwise
@@ -22,6 +23,7 @@ from node.common.i18n.message import Message, Translator, _
 from node.common.i18n.shared_messages import NO_KEY_SAVED, NOTHING_SIGNED, SENTENCE
 from node.common.i18n.translation import as_message, translate
 from node.common.parsing import normalise
+from node.common.progress import reporting
 from protocol.errors import Rejected
 
 if TYPE_CHECKING:
@@ -38,6 +40,10 @@ UNREADABLE_COMMAND: Final = _("The command cannot be read.")
 YES: Final = _("y yes", "the answers that confirm, separated by spaces")
 BAD_PATH: Final = frozenset({errno.EACCES, errno.EISDIR, errno.ENAMETOOLONG, errno.ENOTDIR, errno.EROFS})
 """What the system says of a path that was chosen badly; no fault of the program."""
+REDRAW_SECONDS: Final = 0.2
+LOG_SECONDS: Final = 60.0
+"""Where standard error is no terminal, a step shows its progress in a new line after each such time."""
+_ERASE_LINE: Final = "\r\x1b[K"
 
 
 class Terminal:
@@ -50,9 +56,12 @@ class Terminal:
         self.quiet = quiet
         self.yes = yes
         self.language = find_language(language) or ENGLISH
+        self._step: Message | None = None
+        self._shown_at, self._is_drawn = 0.0, False
 
     def show(self, value: Any, text: str | Callable[[], str]) -> None:
         """Print a result: the value as one line of JSON, or the text for people."""
+        self._end_step()
         if self.json:
             _write(sys.stdout, msgspec.json.encode(value, enc_hook=_encode_message).decode() + "\n")
         else:
@@ -65,7 +74,30 @@ class Terminal:
 
     def warn(self, text: str) -> None:
         """Print what the log of a script must have, too."""
+        self._end_step()
         _write(sys.stderr, text + "\n")
+
+    def show_progress(self, step: Message, done: int, total: int) -> None:
+        """Show a report of `node.common.progress`, unless its step is soon over."""
+        if self.quiet or self.json:
+            return
+        now = time.monotonic()
+        if done >= total:
+            self._end_step()
+        elif step is not self._step:
+            self._step, self._shown_at = step, now
+        elif (waited := now - self._shown_at) >= REDRAW_SECONDS:
+            if sys.stderr.isatty():
+                self._shown_at, self._is_drawn = now, True
+                _write(sys.stderr, _ERASE_LINE + self.translate(step(done=done, total=total)))
+            elif waited >= LOG_SECONDS:
+                self._shown_at = now
+                _write(sys.stderr, self.translate(step(done=done, total=total)) + "\n")
+
+    def _end_step(self) -> None:
+        if self._is_drawn:
+            _write(sys.stderr, _ERASE_LINE)
+        self._step, self._is_drawn = None, False
 
     def translate(self, text: str) -> str:
         """Return a message in the language of the terminal."""
@@ -136,6 +168,7 @@ class Terminal:
 
     def fail(self, failure: Failure) -> int:
         """Print a failure in the language of the terminal; return the exit code."""
+        self._end_step()
         if self.json:
             what, why, do = in_language(failure, self.language)
             value = {
@@ -199,7 +232,8 @@ def run_command(terminal: Callable[[], Terminal], command: Callable[[], Any]) ->
     from cyclopts import CycloptsError
 
     try:
-        result = command()
+        with reporting(lambda *report: terminal().show_progress(*report)):
+            result = command()
     except CycloptsError as error:
         sys.exit(terminal().fail(_failure_of_typing(error)))
     except Failure as failure:

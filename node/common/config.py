@@ -124,7 +124,9 @@ class Config:
         DATABASE_LIMIT_GIB_DEFAULT, "size in GiB at which the database is full; it reserves no disk or memory"
     )
     past_blocks: int = _key(1_000, "heights below the newest whose state can be asked for (`at`)")
-    snapshot_every_blocks: int = _key(1_000, "blocks between two snapshots of this node; 0 makes none")
+    snapshot_every_blocks: int = _key(
+        1_000, "blocks between two snapshots of this node, which also makes one a day; 0 makes none"
+    )
     snapshot_lag_blocks: int = _key(
         1_000, "an empty node that is further behind begins with a snapshot, when a peer has one"
     )
@@ -166,6 +168,11 @@ class Config:
     def database_limit_bytes(self) -> int:
         """Size at which the store is full."""
         return self.database_limit_gib << 30
+
+    @property
+    def restored_path(self) -> Path:
+        """Return the folder of a database that is being made from all blocks of a backup."""
+        return self.store_path.with_name("store.restored")
 
     @property
     def snapshots_path(self) -> Path:

@@ -1268,7 +1268,7 @@ OPERATION_NUMBERS: Final = {
     "backup.missing": 230, "backup.damaged": 231, "backup.other": 232, "backup.gap": 233,
     "backup.unsound": 234, "backup.disk": 235, "backup.rules": 236, "backup.keys": 237, "backup.height": 238,
     "backup.recovery_key": 580, "backup.wrong_key": 581, "backup.sealed": 582, "backup.fingerprint": 583,
-    "backup.other_register": 584, "backup.too_large": 585, "store.same_pid": 586,
+    "backup.other_register": 584, "backup.too_large": 585, "store.same_pid": 586, "backup.one_signer": 239,
     "store.block_damaged": 129, "store.readers_full": 130,
     "store.state_damaged": 132, "store.row_damaged": 133, "store.address_space": 134,
     "net.listen": 140, "ipc.socket": 141, "ipc.unreachable": 142, "gateway.no_token": 143,

@@ -450,7 +450,7 @@ class Daemon:
         return self.permission.take(signer)
 
     def on_committed(self, block: Block, certificate: Certificate) -> None:
-        self.snapshots.note(block.height)
+        self.snapshots.note(block.header)
         record = self.store.epoch_at(block.height)
         self.permission.note(block.header, certificate, record)
         self.signatures.note(block.header, certificate, record)

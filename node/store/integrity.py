@@ -11,6 +11,7 @@ from dataclasses import dataclass
 from typing import Final
 
 from node.common.journal.job_proof import HISTORY_KEY, NO_RUNS, read_stored_history
+from node.common.progress import BLOCKS_CHECKED, track
 from node.store import blocks, derived_data, history, jobs
 from node.store.environment import Txn
 from node.store.journal import find_journal_faults
@@ -72,18 +73,11 @@ class CheckReport:
         return not self.findings
 
 
-def check_store(
-    store: Store,
-    check_state: StateCheck | None = None,
-    on_height: Callable[[Height], None] | None = None,
-    *,
-    books: bool = False,
-) -> CheckReport:
+def check_store(store: Store, check_state: StateCheck | None = None, *, books: bool = False) -> CheckReport:
     """Check everything, at the head of this moment, while the node may go on.
 
     Args:
         check_state: further checks of the state, such as the conservation of assets.
-        on_height: told after each block, for a progress line.
         books: add up the whole journal, too.
 
     Cost: about 0.2 ms a block, 30 us a transaction, 4 us a key of the state, 10 us a row of the journal.
@@ -93,12 +87,10 @@ def check_store(
         base = blocks.load_base(txn)
         if base:
             walk.check_anchor(base)
-        for height in range(base + 1, view.height + 1):
+        for height in track(BLOCKS_CHECKED, range(base + 1, view.height + 1), view.height - base):
             if len(walk.findings) >= FINDINGS_MAX:
                 break
             walk.check_height(Height(height))
-            if on_height is not None:
-                on_height(Height(height))
         walk.check_derived()
         state_keys = walk.check_state(check_state)
         if books and not walk.findings:

@@ -14,6 +14,7 @@ from operator import attrgetter
 from struct import iter_unpack
 from typing import Final
 
+from node.common.i18n.message import _
 from node.common.journal.postings import (
     NO_ROWS,
     AccountRecord,
@@ -23,6 +24,7 @@ from node.common.journal.postings import (
     read_record,
     roll,
 )
+from node.common.progress import track
 from node.store.account_rows import height_of, load_row
 from node.store.environment import Peek
 from node.store.history import JOURNAL_ACCOUNT_BYTES, JOURNAL_ENTRY_BYTES, JOURNAL_KEY_BYTES, load_receipt
@@ -39,6 +41,7 @@ from protocol.vm.view import StateReader, View
 
 ALL_HEIGHTS: Final = range(1 << 48)
 _ENTRY: Final = f"{JOURNAL_ENTRY_BYTES}s"
+_READING: Final = _("journal entries read: {done:,} of at most {total:,}")
 
 
 def walk_postings(peek: Peek, heights: range = ALL_HEIGHTS) -> Iterator[tuple[Posting, bytes]]:
@@ -47,8 +50,11 @@ def walk_postings(peek: Peek, heights: range = ALL_HEIGHTS) -> Iterator[tuple[Po
     Raises:
         Rejected: a row is damaged.
     """
-    runs = [iter_unpack(_ENTRY, run) for run in find_runs(peek, JOURNAL_RUNS, heights)]
-    for entry in merge(*[(entry for (entry,) in run if height_of(entry) in heights) for run in runs]):
+    runs = find_runs(peek, JOURNAL_RUNS, heights)
+    entries = [
+        (entry for (entry,) in iter_unpack(_ENTRY, run) if height_of(entry) in heights) for run in runs
+    ]
+    for entry in track(_READING, merge(*entries), sum(map(len, runs)) // JOURNAL_ENTRY_BYTES):
         account, sequence = entry[:JOURNAL_ACCOUNT_BYTES], entry[JOURNAL_ACCOUNT_BYTES:JOURNAL_KEY_BYTES]
         raw = load_row(peek, entry)
         yield decode_posting(account, int.from_bytes(sequence, "big"), raw), raw
@@ -66,7 +72,7 @@ def find_first_whole_day(store: Store) -> str:
 def walk_moves(peek: Peek, state: StateReader, heights: range = ALL_HEIGHTS) -> Iterator[Posting]:
     """Walk each movement of some blocks once, by account: the debited account's posting, or the other one's
     where that account keeps no journal."""
-    for posting, _ in walk_postings(peek, heights):
+    for posting, __ in walk_postings(peek, heights):
         if not posting.is_credit or load_record(state, posting.contra).flags & NO_HISTORY:
             yield posting
 

@@ -4,20 +4,24 @@ Making reads one moment of the database: the node goes on meanwhile, and the pag
 until the walk ends (some seconds). The state of an earlier height is put together from what later blocks
 replaced, so that all nodes make a snapshot of the same height whenever they come to it.
 
-Cost: about 10 us a row to make, 5 to check, 10 to found a store; the rows are held in memory while it is
-made, some 300 bytes each, which is why the daemon lets a process of its own do it.
+Cost: about 10 us a row to make, 5 to check, 10 to found a store. Making sorts the rows on the disk, so its
+memory does not grow with the state.
 """
 
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
+from contextlib import closing
 from dataclasses import dataclass
 from pathlib import Path
+from typing import Final
 
 from node.common.errors import OperationError
 from node.common.i18n.message import _
 from node.common.i18n.translation import as_message
+from node.common.progress import track
 from node.store.restart import check_accepted
 from node.store.snapshot_anchor import load_anchor
 from node.store.snapshot_files import SnapshotFolder, damaged
+from node.store.snapshot_rows import SortedRows
 from node.store.store import Store
 from protocol.chain.genesis import Genesis
 from protocol.chain.restart import is_restart
@@ -29,13 +33,12 @@ from protocol.sync.snapshot import (
     check_anchor,
     check_chunk,
     check_manifest,
-    cut_rows,
     make_row,
 )
 from protocol.types import Hash32, Height
 
-Progress = Callable[[int, int], None]
-"""Told how many of how many chunks are done."""
+_READING: Final = _("records read for the snapshot: {done:,} of {total:,}")
+_CHECKING: Final = _("chunks of the snapshot checked: {done:,} of {total:,}")
 
 
 def create_snapshot(store: Store, folder: SnapshotFolder, height: int | None = None) -> Manifest:
@@ -61,9 +64,11 @@ def create_snapshot(store: Store, folder: SnapshotFolder, height: int | None = N
                 _("choose a height in that range, or omit it to use the latest"),
             )
         salting = decode_salting(state.get(SALTING_KEY))
-        rows = [make_row(key, value, salting) for key, value in state.scan(b"")]
-    rows.sort()
-    manifest = folder.save(anchor, len(rows), cut_rows(rows, genesis.tree_bits), salting)
+        pairs = track(_READING, state.scan(b""), view.count())
+        folder.path.mkdir(mode=0o700, parents=True, exist_ok=True)
+        rows = SortedRows((make_row(key, value, salting) for key, value in pairs), folder.path)
+    with closing(rows):
+        manifest = folder.save(anchor, rows.count, rows.cut(genesis.tree_bits), salting)
     try:
         check_manifest(manifest, anchor.header)
     except Rejected as refusal:
@@ -84,16 +89,16 @@ class Verified:
     anchor: Anchor
     paths: tuple[bytes, ...]
 
-    def read(
-        self, folder: SnapshotFolder, on_chunk: Progress | None = None
-    ) -> Iterator[tuple[tuple[bytes, bytes], ...]]:
+    def read(self, folder: SnapshotFolder) -> Iterator[tuple[tuple[bytes, bytes], ...]]:
         """Read the keys and values of each chunk, checked.
 
         Raises:
             OperationError: snapshot.missing, snapshot.damaged.
         """
         height, chunks = self.manifest.height, self.manifest.chunks
-        for at, (entry, path) in enumerate(zip(chunks, self.paths, strict=True), 1):
+        for at, (entry, path) in enumerate(
+            zip(track(_CHECKING, chunks, len(chunks)), self.paths, strict=True), 1
+        ):
             data = folder.load_chunk(height, entry.digest)
             try:
                 pairs = check_chunk(data, path, entry.digest, self.genesis.tree_bits, self.manifest.salting)
@@ -117,8 +122,6 @@ class Verified:
                     ),
                 )
             yield pairs
-            if on_chunk is not None:
-                on_chunk(at, len(chunks))
 
 
 def open_snapshot(
@@ -149,13 +152,13 @@ def open_snapshot(
         raise damaged(height, as_message(refusal)) from refusal
 
 
-def check_rows(verified: Verified, folder: SnapshotFolder, on_chunk: Progress | None = None) -> None:
+def check_rows(verified: Verified, folder: SnapshotFolder) -> None:
     """Check every chunk of a snapshot.
 
     Raises:
         OperationError: snapshot.missing, snapshot.damaged.
     """
-    rows = sum(len(pairs) for pairs in verified.read(folder, on_chunk))
+    rows = sum(len(pairs) for pairs in verified.read(folder))
     if rows != verified.manifest.rows:
         raise damaged(
             verified.manifest.height,
@@ -188,13 +191,11 @@ def adopt_snapshot(store: Store, folder: SnapshotFolder, manifest: Manifest, anc
     folder.clear_incoming()
 
 
-def restore_store(
-    verified: Verified, folder: SnapshotFolder, path: Path, on_chunk: Progress | None = None
-) -> Height:
+def restore_store(verified: Verified, folder: SnapshotFolder, path: Path) -> Height:
     """Found a store on a snapshot, whole or not at all; return its height.
 
     Raises:
         OperationError: snapshot.missing, snapshot.damaged, store.exists, store.locked, store.disk_low.
     """
-    Store.restore(path, verified.genesis, verified.anchor, verified.read(folder, on_chunk))
+    Store.restore(path, verified.genesis, verified.anchor, verified.read(folder))
     return verified.manifest.height

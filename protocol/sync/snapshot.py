@@ -175,33 +175,32 @@ def make_row(key: bytes, value: bytes, salting: Salting = UNSALTED) -> Row:
 
 
 def cut_rows(
-    rows: Sequence[Row], tree_bits: int, weight_max: int = CHUNK_WEIGHT_MAX
+    rows: Sequence[Row], tree_bits: int, weight_max: int = CHUNK_WEIGHT_MAX, *, depth: int = 0
 ) -> Iterator[tuple[ChunkEntry, bytes]]:
-    """Cut all rows of a state into chunks, each with its bytes.
+    """Cut all rows of a state, or of one subtree, into chunks, each with its bytes.
 
     Args:
         rows: ascending by key hash.
+        depth: of the subtree, whose parent must be too heavy for a chunk and too large for a page.
 
     Cost: about 4 us a row.
     """
     weights = [0, *accumulate(ROW_WEIGHT + len(key) + len(value) for _, key, value, _ in rows)]
     levels = tree_bits // 4
-
-    def walk(first: int, end: int, depth: int) -> Iterator[tuple[ChunkEntry, bytes]]:
+    # A recursive closure would keep the weights alive until the garbage collector runs.
+    waiting = [(0, len(rows), depth)]
+    while waiting:
+        first, end, depth = waiting.pop()
         is_page = depth >= levels and end - first <= PAGE_ENTRIES_MAX
         if is_page or weights[end] - weights[first] <= weight_max:
             part = rows[first:end]
             data = codec.encode(tuple([(key, value) for _, key, value, _ in part]))
             yield ChunkEntry(depth, _digest_of(part, depth, levels), len(data)), data
-            return
-        for nibble in range(16):
-            low, first = (
-                first,
-                bisect_left(rows, nibble + 1, first, end, key=lambda row: nibble_of(row[0], depth)),
-            )
-            yield from walk(low, first, depth + 1)
-
-    return walk(0, len(rows), 0)
+            continue
+        for nibble in reversed(range(16)):
+            low = bisect_left(rows, nibble, first, end, key=lambda row: nibble_of(row[0], depth))
+            waiting.append((low, end, depth + 1))
+            end = low
 
 
 def _digest_of(rows: Iterable[Row], depth: int, levels: int) -> Hash32:

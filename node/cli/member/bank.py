@@ -3,6 +3,7 @@
 """
 
 from collections.abc import Sequence
+from functools import partial
 from pathlib import Path
 from typing import Annotated, Any
 
@@ -33,6 +34,7 @@ from node.client.instructions import list_calls
 from node.client.json_values import from_hex
 from node.client.statements.model import Options
 from node.client.statements.reading import DOWNLOAD_BYTES_MAX, DOWNLOAD_FILES_MAX, FILE_BYTES_MAX
+from node.common import progress
 from node.common.error_catalog import fill
 from node.common.failure import Exit, Failure
 from node.common.i18n.message import _
@@ -348,11 +350,7 @@ def _finish(actor: Actor, account: int, result: dict[str, Any]) -> None:
         session.terminal.show(result | {"status": "pending"}, "\n".join(lines))
         return
 
-    def note(done: int, rows: int) -> None:
-        if done:
-            session.terminal.note(tr("Posted {done:,} of {rows:,} rows.", done=done, rows=rows))
-
-    bank.post_parts(actor.signer, account, note)
+    bank.post_parts(actor.signer, account, partial(progress.report, _("rows posted: {done:,} of {total:,}")))
     status = next(one for one in actor.client.call("bank_getStatus") if one["account"] == account)
     lines = [tr("The statement is posted."), *bank_status.describe_status(actor.words, status)]
     session.terminal.show(

@@ -1,6 +1,7 @@
 """`coopd backup`: the books of a running node in a folder elsewhere, checked, and a node made of them."""
 
 import os
+import shutil
 import time
 from collections.abc import Iterator
 from contextlib import closing
@@ -13,6 +14,7 @@ from cyclopts import App, Parameter
 from node.backoffice.directory.backup import (
     Saved,
     count_missing,
+    expire_attachments,
     list_directory_files,
     restore_directory,
     save_directory,
@@ -22,6 +24,7 @@ from node.cli.operator.directory_vault import holds_directory, open_directory_va
 from node.cli.operator.finding import Finding, Level
 from node.cli.operator.init import make_token
 from node.cli.operator.restart_outlook import judge_restart, read_signers
+from node.cli.operator.snapshot import check_trusted
 from node.cli.operator.target_node import find_place, read_passphrase
 from node.cli.session import session, tr
 from node.common.config import (
@@ -35,22 +38,33 @@ from node.common.config import (
     read_file,
 )
 from node.common.config_editor import edit_settings
-from node.common.errors import disk_errors
+from node.common.errors import OperationError, disk_errors
 from node.common.failure import Exit, Failure
 from node.common.files import write_whole
 from node.common.fingerprint import compute_founding_number
 from node.common.i18n.message import _
 from node.common.i18n.shared_messages import MISSING_FILE
 from node.common.plugins.loading import install_plugins
+from node.common.progress import track
 from node.daemon.admin.rejoin import find_own
 from node.store.backup import private_files
-from node.store.backup.create import OnHeight, write_backup
+from node.store.backup.create import save_recent_snapshot, write_backup
 from node.store.backup.data_directory import UNOPENED
 from node.store.backup.folder import GENESIS, KEYS, SETTINGS, BackupFolder, missing
+from node.store.backup.history import History, restore_history
 from node.store.backup.key_backup import read_passphrase_file, restore_keys, save_keys
 from node.store.backup.last_backup import LastBackup, load_last_backup, save_last_backup
 from node.store.backup.omissions import Omission, list_omissions
-from node.store.backup.restore import Start, check_reaches, make_store, open_backup, walk_blocks
+from node.store.backup.restore import (
+    Start,
+    check_blocks,
+    check_reaches,
+    make_store,
+    open_backup,
+    open_recent,
+    rests_on_one_key,
+)
+from node.store.backup.sealed_attachments import SealedAttachments
 from node.store.bootstrap import load_genesis
 from node.store.environment import locked
 from node.store.previous_database import PreviousDatabase, replace_store
@@ -70,9 +84,6 @@ from protocol.chain.genesis import Genesis
 
 backup_app = App(name="backup", help="Create, verify and restore off-site backups of the ledger.")
 
-NOTE_SECONDS = 5.0
-"""How often progress is told."""
-
 _Hashes = Annotated[tuple[str, ...], Parameter(negative=())]
 
 
@@ -89,7 +100,7 @@ def run(folder: Path, /, *, keys_passphrase: Path | None = None) -> None:
     config, backup = load(session.home), BackupFolder(folder.expanduser().absolute())
     passphrase = None if keys_passphrase is None else read_passphrase_file(keys_passphrase)
     with closing(Store.open(config.store_path, readonly=True)) as store:
-        added = write_backup(store, backup, _progress(tr("written"))).added
+        added = write_backup(store, backup).added
         _save_settings(config, backup)
         if passphrase is not None:
             save_keys(backup, config, read_passphrase(config), passphrase)
@@ -99,9 +110,11 @@ def run(folder: Path, /, *, keys_passphrase: Path | None = None) -> None:
         written = write_backup(store, backup)
         added += written.added
         signers = read_signers(store, written.last)
-    last = _record_backup(
-        config, backup, time.time_ns() // 1_000_000, written.last, sealed, directory, signers
-    )
+        last = _record_backup(
+            config, backup, time.time_ns() // 1_000_000, written.last, sealed, directory, signers
+        )
+        expire_attachments(store, backup)
+        save_recent_snapshot(store, backup)
     omissions = list_omissions(config, last)
     for omission in () if session.terminal.json else omissions:
         session.terminal.warn(_describe_omission(omission))
@@ -130,7 +143,9 @@ def _describe_omission(omission: Omission | Finding) -> str:
     return "\n  ".join(map(session.terminal.translate, lines))
 
 
-def _show_restored(config: Config, result: dict[str, object], lines: list[str]) -> None:
+def _show_restored(
+    config: Config, result: dict[str, object], lines: list[str], backup: BackupFolder | None = None
+) -> None:
     """Show the result of a restore or an `unseal`, and end with what is still missing."""
     with closing(Store.open(config.store_path, readonly=True)) as store:
         if not holds_directory(config, store) and count_missing(store, config.home):
@@ -138,7 +153,7 @@ def _show_restored(config: Config, result: dict[str, object], lines: list[str]) 
                 *lines,
                 tr("The member directory was not restored, because this is not a directory node."),
             ]
-    lacking = list_still_missing(config)
+    lacking = list_still_missing(config, backup)
     ending = [*map(_describe_omission, lacking)] or [tr("Compared with the ledger, this node lacks nothing.")]
     session.terminal.show(result | {"missing": [one._asdict() for one in lacking]}, "\n".join(lines + ending))
 
@@ -203,19 +218,19 @@ def verify(folder: Path, /, *, books: bool = False, accept_restart: _Hashes = ()
     config, backup = load(session.home), BackupFolder(folder.expanduser().absolute())
     genesis = _load_founding(config, backup)
     start, signers = _open(config, backup, genesis, accept_restart), None
-    height: int = start.height
+    height: int
     if books:
         height, signers = _execute_backup(config, backup, genesis, start)
     else:
-        note = _progress(tr("checked"))
-        for proved in walk_blocks(backup, start):
-            height = proved.block.height
-            note(height)
-    newest = max([stretch.last for stretch in backup.stretches()], default=height)
-    if height < newest:
-        raise _has_gap(height, newest)
-    for file in backup.sealed.list_files():
-        check_intact(file.path)
+        height = check_blocks(backup, start)
+    if height < backup.last_height():
+        raise _has_gap(height, backup.last_height())
+    for recent in backup.recent.heights():
+        open_recent(backup, genesis, start, recent)
+    files = [file.path for file in backup.sealed.list_files()]
+    files += [file.path for file in SealedAttachments(backup.sealed.path).list_files()]
+    for path in track(_("sealed files checked: {done:,} of {total:,}"), files, len(files)):
+        check_intact(path)
     outlook = judge_restart(config, height, signers)
     shown = {"first": start.height + 1, "last": height, "genesis": genesis.compute_hash().hex()}
     session.terminal.show(
@@ -238,8 +253,8 @@ def _execute_backup(
     """Execute a backup in a temporary database; returns its height, and who ratifies a restart there."""
     install_plugins(config.plugins)
     with TemporaryDirectory(prefix="coopd-verify-") as place:
-        path, note = Path(place) / "store", _progress(tr("executed"))
-        height = make_store(backup, genesis, start, path, note, config.database_limit_bytes)
+        path = Path(place) / "store"
+        height = make_store(backup, genesis, start, path, limit_bytes=config.database_limit_bytes)
         with closing(Store.open(path, readonly=True, limit_bytes=config.database_limit_bytes)) as store:
             return height, read_signers(store)
 
@@ -253,6 +268,8 @@ def restore(
     new_keys: bool = False,
     until: int | None = None,
     accept_restart: _Hashes = (),
+    from_snapshot: bool = False,
+    block: str = "",
 ) -> None:
     """Restore this node's database from a backup, using the keys in its data directory or in the backup.
 
@@ -266,11 +283,15 @@ def restore(
         new_keys: If the data directory has no keys, create a new node key, and so a new account.
         until: Last block to restore. Later ones are given up by a restart, or fetched from other nodes.
         accept_restart: Hash of a restart of the chain, as the board published it; repeat for each restart.
+        from_snapshot: Begin with the backup's newest snapshot, so that the counter can open sooner. The
+            command restore-history adds the earlier blocks afterwards.
+        block: Block ID that the snapshot must have, from a source that you trust. It implies --from-snapshot.
     """
     config, backup = load(session.home), BackupFolder(folder.expanduser().absolute())
     genesis = _load_founding(config, backup)
     config.home.mkdir(mode=0o700, parents=True, exist_ok=True)
-    start = _open(config, backup, genesis, accept_restart)
+    first = _open(config, backup, genesis, accept_restart)
+    start = _choose_start(backup, genesis, first, until, block, from_snapshot=from_snapshot or bool(block))
     if start.unconfirmed or until is not None:  # Once copied, the backup's settings count as the node's own.
         check_reaches(backup, start, until)
     has_keys = NODE_KEY in Keyring(config.keys_path).names()
@@ -285,10 +306,9 @@ def restore(
     if not has_keys:
         _provide_keys(config, backup, keys_passphrase)
     install_plugins(config.plugins)
-    draft = config.store_path.with_name("store.restored")
-    height = make_store(
-        backup, genesis, start, draft, _progress(tr("executed")), config.database_limit_bytes, until
-    )
+    recent_draft = config.store_path.with_name("store.recent")
+    draft = config.restored_path if start is first else recent_draft
+    height = make_store(backup, genesis, start, draft, limit_bytes=config.database_limit_bytes, until=until)
     if accept_restart:
         edit_settings(config.home, {"accepted_restarts": ["0x" + one.hex() for one in start.trust.accepted]})
     with locked(config.store_path):
@@ -296,12 +316,78 @@ def restore(
             config.store_path, draft, PreviousDatabase(max(own.height, height), wants_all_blocks=True)
         )
         SnapshotFolder(config.snapshots_path).drop_above(height)
+        shutil.rmtree(recent_draft, ignore_errors=True)
     following = _complete_directory(config, backup)
     _show_restored(
         config,
         {"height": height, "home": str(config.home), "isSealed": (config.home / UNOPENED).exists()},
         [tr("Restored up to block {height:,}\n{following}", height=height, following=following)],
+        backup,
     )
+
+
+def _choose_start(
+    backup: BackupFolder,
+    genesis: Genesis,
+    first: Start,
+    until: int | None,
+    block: str,
+    *,
+    from_snapshot: bool,
+) -> Start:
+    """Return the newest snapshot if the operator asks for it, and otherwise the backup's first state."""
+    recent = open_recent(backup, genesis, first, until) if from_snapshot else None
+    if from_snapshot and recent is None:
+        session.terminal.note(
+            tr("The backup has no recent snapshot to begin with, so all its blocks are executed.")
+        )
+    elif not from_snapshot and backup.recent.heights():
+        session.terminal.note(
+            tr("All blocks are executed. To open the counter sooner, interrupt this and add --from-snapshot.")
+        )
+    start = recent or first
+    if start.header is not None:
+        check_trusted(start.height, start.header.compute_id(), block)
+    if recent is not None and not block and rests_on_one_key(genesis, recent):
+        raise OperationError(
+            "backup.one_signer",
+            _("Nothing was restored: one operator could have forged the snapshot."),
+            _("the ledger has had a single validator, whose key can certify any books."),
+            _(
+                "get the ID of block {height:,} from somebody who could not write to this backup, and add "
+                "--block ID; or restore without --from-snapshot",
+                height=recent.height,
+            ),
+        )
+    return start
+
+
+@backup_app.command(name="restore-history")
+def add_history(folder: Path, /) -> None:
+    """Add the earlier blocks, receipts and journals to a node that began with a snapshot.
+
+    The node can keep running, and you can interrupt the command. At the end, stop the node and run the
+    command once more.
+
+    Args:
+        folder: Backup directory.
+    """
+    os.nice(10)  # the node comes first
+    config, backup = load(session.home), BackupFolder(folder.expanduser().absolute())
+    _load_founding(config, backup)
+    install_plugins(config.plugins)
+    history = restore_history(config, backup)
+    texts = {
+        History.PRESENT: _("This node already has all the history that the backup has."),
+        History.READY: _(
+            "The history is verified, but not in use yet. Stop the node, run this command again, and start "
+            "the node."
+        ),
+        History.RESTORED: _(
+            "The history is restored. Start the node, and restart its gateway if that runs separately."
+        ),
+    }
+    session.terminal.show({"state": history.name.lower()}, tr(texts[history]))
 
 
 def _copy_settings(config: Config, backup: BackupFolder) -> Config:
@@ -519,18 +605,6 @@ def _load_founding(config: Config, backup: BackupFolder) -> Genesis:
             "backup.other",
         )
     return own
-
-
-def _progress(what: str) -> OnHeight:
-    told = time.monotonic()
-
-    def note(height: int) -> None:
-        nonlocal told
-        if time.monotonic() - told >= NOTE_SECONDS:
-            told = time.monotonic()
-            session.terminal.note(tr("{what} up to block {height:,}", what=what, height=height))
-
-    return note
 
 
 def _has_gap(height: int, newest: int) -> Failure:

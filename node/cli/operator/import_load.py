@@ -1,7 +1,6 @@
 """`coopd import build` and `coopd import load`: build the opening balances and submit them."""
 
 import shlex
-import sys
 from functools import partial
 from pathlib import Path
 from typing import Annotated, Any, Final
@@ -34,6 +33,7 @@ from node.client.board import BoardSigner
 from node.common.amounts import format_amount
 from node.common.failure import Exit, Failure
 from node.common.i18n.message import _
+from node.common.progress import report
 
 STEPS: Final = {
     "members": _("members: {done:,} of {total:,}"),
@@ -178,13 +178,7 @@ def _show_trial(book: OpeningBook, trial: Trial) -> None:
 
 
 def _show_progress(step: Step, done: int, total: int) -> None:
-    """Count on one line of a terminal, in steps of a hundredth."""
-    terminal = session.terminal
-    is_due = done == total or done % (total // 100 or 1) == 0
-    if is_due and sys.stderr.isatty() and not terminal.quiet and not terminal.json:
-        line = terminal.translate(STEPS[step](done=done, total=total))
-        sys.stderr.write(f"\r{line}" + ("\n" if done == total else ""))
-        sys.stderr.flush()
+    report(STEPS[step], done, total)
 
 
 def _show(value: dict[str, Any], lines: list[Any]) -> None:

@@ -11,6 +11,7 @@ from cyclopts import Parameter
 from node.cli.session import session
 from node.common.config import Config, load
 from node.common.log import set_up
+from node.common.progress import reporting
 from node.daemon.gateway_supervisor import GatewayChild, end_with_node, fork_gateway, start_gateway
 
 
@@ -53,7 +54,8 @@ def run(
 
         renew, beside = (None, None) if child is None else (child.renew, child.keep)
         settings = Settings(config, partial(load, session.home, flags), renew)
-        trio.run(partial(run_node, config, beside=beside, settings=settings))
+        with reporting(None):  # Standard error is the log.
+            trio.run(partial(run_node, config, beside=beside, settings=settings))
     finally:
         if child is not None:
             child.end()
@@ -74,4 +76,5 @@ def _serve(config: Config) -> None:
     """Load the gateway in its own process: the node neither waits for it nor keeps it in memory."""
     from node.gateway.app import run_gateway
 
-    run_gateway(config)
+    with reporting(None):
+        run_gateway(config)

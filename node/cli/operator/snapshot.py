@@ -12,7 +12,7 @@ from node.common.errors import OperationError
 from node.common.i18n.message import _
 from node.store.bootstrap import load_genesis
 from node.store.snapshot_files import SnapshotFolder
-from node.store.snapshots import Progress, Verified, check_rows, create_snapshot, open_snapshot, restore_store
+from node.store.snapshots import Verified, check_rows, create_snapshot, open_snapshot, restore_store
 from node.store.store import Store
 from protocol.sync.snapshot import Manifest
 
@@ -60,7 +60,7 @@ def verify(height: int | None = None, /, *, source: Path | None = None, block: s
         block: Block ID that the snapshot must have, obtained from a source that you trust.
     """
     folder, verified = _open(height, source, block)
-    check_rows(verified, folder, _progress(tr("checked")))
+    check_rows(verified, folder)
     _show(verified.manifest, folder.place(verified.manifest.height), tr("Snapshot verified:"))
 
 
@@ -75,7 +75,7 @@ def restore(height: int | None = None, /, *, source: Path | None = None, block: 
     """
     config = load(session.home)
     folder, verified = _open(height, source, block)
-    restore_store(verified, folder, config.store_path, _progress(tr("restored")))
+    restore_store(verified, folder, config.store_path)
     _show(
         verified.manifest,
         config.store_path,
@@ -91,17 +91,7 @@ def _open(height: int | None, source: Path | None, block: str) -> tuple[Snapshot
     newest = max(folder.heights(), default=0)
     verified = open_snapshot(folder, newest if height is None else height, genesis, config.restarts)
     block_id = verified.manifest.block_id.hex()
-    if block and block.removeprefix("0x") != block_id:
-        raise OperationError(
-            "snapshot.other",
-            _("This is not the snapshot that you trust."),
-            _(
-                "its block at height {height:,} is {block_id}.",
-                height=verified.manifest.height,
-                block_id=block_id,
-            ),
-            _("use another copy, and ask other operators for the ID of that block"),
-        )
+    check_trusted(verified.manifest.height, verified.manifest.block_id, block)
     if not block:
         session.terminal.note(
             tr(
@@ -114,14 +104,19 @@ def _open(height: int | None, source: Path | None, block: str) -> tuple[Snapshot
     return folder, verified
 
 
-def _progress(what: str) -> Progress:
-    def note(done: int, total: int) -> None:
-        if done == total or done % 64 == 0:
-            session.terminal.note(
-                tr("{what} {done:,} of {total:,} chunks", what=what, done=done, total=total)
-            )
+def check_trusted(height: int, block_id: bytes, trusted: str) -> None:
+    """Check that the block of a snapshot has the ID that was typed, if one was.
 
-    return note
+    Raises:
+        OperationError: snapshot.other.
+    """
+    if trusted and trusted.removeprefix("0x") != block_id.hex():
+        raise OperationError(
+            "snapshot.other",
+            _("This is not the snapshot that you trust."),
+            _("its block at height {height:,} is {block_id}.", height=height, block_id=block_id.hex()),
+            _("use another copy, and ask other operators for the ID of that block"),
+        )
 
 
 def _show(manifest: Manifest, place: Path, what: str, then: str = "") -> None:

@@ -23,6 +23,7 @@ from node.store.previous_database import load_former
 from node.store.snapshot_anchor import load_seal
 from node.store.snapshot_files import SnapshotFolder
 from node.store.store import Store
+from protocol.chain.block import Header
 from protocol.errors import Code, Rejected
 from protocol.params import INT64_MAX
 from protocol.sync.snapshot import Anchor, Manifest
@@ -162,7 +163,7 @@ class SnapshotSync:
     ) -> None:
         self._store = store
         self._folder = folder = SnapshotFolder(config.snapshots_path)
-        self._maker = SnapshotMaker(config, folder)
+        self._maker = SnapshotMaker(config, store, folder)
         self._network = network
         former = load_former(config.store_path)
         wants_all = former is not None and former.wants_all_blocks
@@ -210,9 +211,9 @@ class SnapshotSync:
                 self._feed(PeerFound(PublicKey(peer)))
         return True
 
-    def note(self, height: Height) -> None:
+    def note(self, header: Header) -> None:
         """Take note of a block that was committed."""
-        self._maker.note(height)
+        self._maker.note(header)
 
     def greet(self, peer: PeerId) -> None:
         """Take note of a peer that is connected."""

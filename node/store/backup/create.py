@@ -4,7 +4,7 @@ Committed blocks never change, so no long read transaction is needed: each block
 against its certificate before it is written.
 """
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from itertools import islice
 from typing import Final, NamedTuple
 
@@ -12,6 +12,7 @@ from node.common.errors import OperationError, disk_errors
 from node.common.files import write_whole
 from node.common.i18n.message import Message, _
 from node.common.i18n.shared_messages import SENTENCE_ABOUT
+from node.common.progress import track
 from node.store.backup.folder import GENESIS, BackupFolder, BlockRange, StoredBlock
 from node.store.snapshots import create_snapshot
 from node.store.store import Store
@@ -21,8 +22,10 @@ from protocol.types import Height
 PRUNED_MEANWHILE: Final = 16
 """So many old states may be given up by the running node while a snapshot of the oldest one is made."""
 
-OnHeight = Callable[[int], None]
-"""Told after each block."""
+BLOCKS_AFTER_SNAPSHOT_MAX: Final = 10_000
+"""With more blocks after its newest snapshot, a backup gets a new one. A restore executes them in minutes."""
+
+_WRITING: Final = _("blocks written: {done:,} of {total:,}")
 
 
 class Written(NamedTuple):
@@ -39,7 +42,7 @@ class Written(NamedTuple):
     added: int
 
 
-def write_backup(store: Store, folder: BackupFolder, on_height: OnHeight = lambda height: None) -> Written:
+def write_backup(store: Store, folder: BackupFolder) -> Written:
     """Write every block that a backup lacks, up to the head of this moment.
 
     Raises:
@@ -53,9 +56,24 @@ def write_backup(store: Store, folder: BackupFolder, on_height: OnHeight = lambd
     for gap in find_gaps(folder.stretches(), first, head):
         if gap.first <= store.base():
             raise _gap(gap.first, store.base())
-        folder.save(Height(gap.first), _read_blocks(store, gap, on_height))
-        added += gap.last - gap.first + 1
-    return Written(first, max([head, *[stretch.last for stretch in folder.stretches()]]), added)
+        count = gap.last - gap.first + 1
+        folder.save(Height(gap.first), track(_WRITING, read_blocks(store, gap), count))
+        added += count
+    return Written(first, max(head, folder.last_height()), added)
+
+
+def save_recent_snapshot(store: Store, folder: BackupFolder) -> None:
+    """Add a snapshot of the newest block that `write_backup` has just written or compared, if one is due.
+
+    Raises:
+        OperationError: backup.disk, snapshot.unavailable.
+    """
+    height = min(store.head().height, folder.last_height())
+    newest = max((0, *folder.snapshots.heights(), *folder.recent.heights()))
+    with disk_errors("backup.disk", _("write the backup")):
+        folder.recent.clear_drafts()
+        if height - newest > BLOCKS_AFTER_SNAPSHOT_MAX:
+            create_snapshot(store, folder.recent, height)
 
 
 def find_gaps(stretches: Sequence[BlockRange], first: int, last: int) -> list[BlockRange]:
@@ -100,7 +118,12 @@ def _check_same_chain(store: Store, folder: BackupFolder, head: Height) -> None:
         raise _other(folder, _("its block {last:,} is different", last=height))
 
 
-def _read_blocks(store: Store, stretch: BlockRange, on_height: OnHeight) -> Iterator[StoredBlock]:
+def read_blocks(store: Store, stretch: BlockRange) -> Iterator[StoredBlock]:
+    """Read some blocks of a node as a backup has them.
+
+    Raises:
+        OperationError: backup.unsound.
+    """
     for height in range(stretch.first, stretch.last + 1):
         found = store.served_block(height)
         if found is None:
@@ -116,7 +139,6 @@ def _read_blocks(store: Store, stretch: BlockRange, on_height: OnHeight) -> Iter
         record = store.epoch_at(height)
         begins = record.number > 0 and record.first_height == height
         yield StoredBlock(*found, codec.encode(record.to_value()) if begins else b"")
-        on_height(height)
 
 
 def _other(folder: BackupFolder, why: Message) -> OperationError:

@@ -4,6 +4,7 @@
     coopd.toml                          settings of the node that made it
     blocks-000000000001-000000000193.gz blocks of these heights
     snapshot/<height>/                  only where the node has no blocks below it
+    recent/<height>/                    snapshots from which a restore can open the counter early
     keys.json                           only when asked for, and sealed
     sealed/                             what the chain cannot rebuild (`sealed_folder.py`)
 
@@ -30,6 +31,7 @@ from node.common.i18n.message import Message, _
 from node.common.i18n.shared_messages import ABOUT, SENTENCE
 from node.common.i18n.translation import as_message
 from node.store.backup.sealed_folder import SealedFolder
+from node.store.blocks import find_block_fault
 from node.store.snapshot_files import SnapshotFolder
 from protocol.chain.certificate import CERTIFICATE_BYTES_MAX
 from protocol.chain.validators import EPOCH_BYTES_MAX
@@ -40,6 +42,7 @@ GENESIS: Final = "genesis.bin"
 SETTINGS: Final = "coopd.toml"
 KEYS: Final = "keys.json"
 SNAPSHOT: Final = "snapshot"
+RECENT: Final = "recent"
 SEALED: Final = "sealed"
 
 FILE_BYTES_MAX: Final = 16 << 20
@@ -83,6 +86,11 @@ class BackupFolder:
         return SnapshotFolder(self.path / SNAPSHOT)
 
     @property
+    def recent(self) -> SnapshotFolder:
+        """Return the folder of the snapshots of some of its newest blocks."""
+        return SnapshotFolder(self.path / RECENT)
+
+    @property
     def sealed(self) -> SealedFolder:
         """Return the folder of the files that are encrypted to the recovery key."""
         return SealedFolder(self.path / SEALED)
@@ -94,6 +102,34 @@ class BackupFolder:
             BlockRange(int(match[1]), int(match[2])) for name in names if (match := _NAME.fullmatch(name))
         ]
         return tuple(sorted(found))
+
+    def last_height(self) -> int:
+        """Return the height of the newest block, or 0 if there is none."""
+        return max((stretch.last for stretch in self.stretches()), default=0)
+
+    def walk(self, above: int, until: int | None = None) -> Iterator[StoredBlock]:
+        """Read the blocks that follow a height, up to another one or to the first gap; none is proved yet.
+
+        Raises:
+            OperationError: backup.damaged.
+        """
+        for stretch in self.stretches():
+            if stretch.first > above + 1 or (until is not None and above >= until):
+                return
+            for at, stored in enumerate(self.read(stretch), stretch.first) if stretch.last > above else ():
+                if at > above:
+                    yield stored
+                    above = at
+                if at == until:
+                    return
+
+    def has_block(self, height: int, block_id: bytes) -> bool:
+        """Return whether the block of a height is here and has this ID.
+
+        Raises:
+            OperationError: backup.damaged.
+        """
+        return any(find_block_fault(one.block, block_id) is None for one in self.walk(height - 1, height))
 
     def set_aside(self, name: str) -> None:
         """Keep a copy of a file that another data directory wrote, before this one overwrites it."""

@@ -2,7 +2,8 @@
 
 Each header is verified against the certificate of its quorum, each quorum against the seal of the epoch
 before, each body against its header. Making a database executes every block again and compares the roots of
-the state: that is the proof of everything, and needs every version of a contract that the chain ever ran.
+the state: that is the proof of everything, and needs every version of a contract that the chain ever ran. A
+database that begins with a snapshot takes the state on the word of the quorum that signed its root.
 
 Cost: about 0.5 ms a block to check, 2 ms to execute, and as much again for ten transactions.
 """
@@ -18,11 +19,12 @@ from node.common.errors import OperationError
 from node.common.i18n.message import _
 from node.common.i18n.shared_messages import SENTENCE
 from node.common.i18n.translation import as_message
-from node.store.backup.create import OnHeight
+from node.common.progress import BLOCKS_CHECKED, report, track
 from node.store.backup.folder import BackupFolder, StoredBlock, damaged, missing
 from node.store.bootstrap import found_store
 from node.store.executor import Ahead, Executor
 from node.store.restart import begin_epoch, check_accepted
+from node.store.snapshot_files import SnapshotFolder
 from node.store.snapshots import check_rows, open_snapshot, restore_store
 from node.store.store import Store
 from protocol import codec
@@ -38,6 +40,8 @@ from protocol.types import Hash32, Height
 
 BLOCKS_A_WRITE_MAX: Final = 64
 """Blocks that are executed one after another and written together: each write waits for the disk."""
+
+_EXECUTING: Final = _("blocks executed: {done:,} of {total:,}")
 
 
 class ProvedBlock(NamedTuple):
@@ -58,6 +62,7 @@ class Start(NamedTuple):
     Args:
         trust: in the epoch of `header`.
         unconfirmed: as for `open_backup`.
+        snapshot: its folder, if there is one.
     """
 
     trust: Trust
@@ -65,6 +70,7 @@ class Start(NamedTuple):
     header: Header | None = None
     certificate: Certificate | None = None
     unconfirmed: tuple[Hash32, ...] = ()
+    snapshot: SnapshotFolder | None = None
 
 
 def open_backup(
@@ -88,14 +94,55 @@ def open_backup(
         if not folder.stretches():
             raise missing(folder)
         return Start(trust_genesis(genesis, accepted), height, unconfirmed=unconfirmed)
-    verified = open_snapshot(folder.snapshots, height, genesis, accepted)
-    check_rows(verified, folder.snapshots)
+    return _open_at(folder.snapshots, height, genesis, accepted, unconfirmed)
+
+
+def open_recent(
+    folder: BackupFolder, genesis: Genesis, start: Start, until: int | None = None
+) -> Start | None:
+    """Find and prove the newest snapshot from which a restore can begin instead; None if there is none.
+
+    Args:
+        until: the restore's last block.
+
+    Raises:
+        OperationError: backup.damaged, snapshot.damaged, restart.not_accepted.
+    """
+    last = folder.last_height() if until is None else min(until, folder.last_height())
+    height = max((one for one in folder.recent.heights() if start.height < one <= last), default=None)
+    if height is None:
+        return None
+    recent = _open_at(folder.recent, height, genesis, start.trust.accepted, start.unconfirmed)
+    assert recent.header is not None, "a snapshot has a header"
+    if not folder.has_block(height, recent.header.compute_id()):
+        raise damaged(_("it lacks the block of its snapshot {path}", path=folder.recent.place(height)))
+    return recent
+
+
+def rests_on_one_key(genesis: Genesis, start: Start) -> bool:
+    """Return whether one validator could have certified a snapshot alone, in its epoch or an earlier one.
+
+    Whoever once had that power can still sign other epochs, and a snapshot of any books at their end.
+    """
+    seals = () if start.snapshot is None else start.snapshot.load_anchor(start.height).seals
+    return any(record.quorum == 1 for record in (genesis.epoch, *[seal.record for seal in seals]))
+
+
+def _open_at(
+    snapshots: SnapshotFolder,
+    height: Height,
+    genesis: Genesis,
+    accepted: tuple[Hash32, ...],
+    unconfirmed: tuple[Hash32, ...],
+) -> Start:
+    verified = open_snapshot(snapshots, height, genesis, accepted)
+    check_rows(verified, snapshots)
     anchor = verified.anchor
     records = [genesis.epoch, *[seal.record for seal in anchor.seals]]
     for previous, record in pairwise(records):
         _check_confirmed(previous, record, unconfirmed)
     trust = Trust(genesis.compute_hash(), records[anchor.header.epoch], accepted)
-    return Start(trust, height, anchor.header, anchor.certificate, unconfirmed)
+    return Start(trust, height, anchor.header, anchor.certificate, unconfirmed, snapshots)
 
 
 def _check_confirmed(previous: EpochRecord, record: EpochRecord, unconfirmed: tuple[Hash32, ...]) -> None:
@@ -115,29 +162,38 @@ def walk_blocks(
     Raises:
         OperationError: backup.damaged, restart.not_accepted.
     """
-    trust, height = start.trust, start.height
-    header, certificate = start.header, start.certificate
-    for stretch in folder.stretches():
-        if stretch.first > height + 1 or height == until:
-            return
-        for at, stored in enumerate(folder.read(stretch), stretch.first):
-            if at <= height:
-                continue
-            try:
-                trust, restart = _cross(trust, header, certificate, stored, start.unconfirmed)
-                block = decode_block(stored.block, lambda data: decode_signed(data, start.trust.genesis_hash))
-                certificate = decode_certificate(stored.certificate)
-                parent = start.trust.genesis_hash if header is None else header.compute_id()
-                if (block.height, block.header.parent_id) != (height + 1, parent):
-                    raise damaged(_("block {at:,} does not follow the previous block", at=at))
-                verify_header(trust, block.header, certificate)
-            except Rejected as refusal:
-                raise damaged(_("block {at:,}: {refusal}", at=at, refusal=as_message(refusal))) from refusal
-            header, height = block.header, block.height
-            if height > above:
-                yield ProvedBlock(block, certificate, restart)
-            if height == until:
-                return
+    proved = prove_blocks(start, folder.walk(start.height, until))
+    return (one for one in proved if one.block.height > above)
+
+
+def prove_blocks(start: Start, blocks: Iterable[StoredBlock]) -> Iterator[ProvedBlock]:
+    """Prove the blocks that follow a start, one by one.
+
+    Raises:
+        OperationError: backup.damaged, restart.not_accepted.
+    """
+    trust, header, certificate = start.trust, start.header, start.certificate
+    for at, stored in enumerate(blocks, start.height + 1):
+        try:
+            trust, restart = _cross(trust, header, certificate, stored, start.unconfirmed)
+            block = decode_block(stored.block, lambda data: decode_signed(data, start.trust.genesis_hash))
+            certificate = decode_certificate(stored.certificate)
+            parent = start.trust.genesis_hash if header is None else header.compute_id()
+            if (block.height, block.header.parent_id) != (at, parent):
+                raise damaged(_("block {at:,} does not follow the previous block", at=at))
+            verify_header(trust, block.header, certificate)
+        except Rejected as refusal:
+            raise damaged(_("block {at:,}: {refusal}", at=at, refusal=as_message(refusal))) from refusal
+        header = block.header
+        yield ProvedBlock(block, certificate, restart)
+
+
+def check_blocks(folder: BackupFolder, start: Start, until: int | None = None) -> int:
+    """Verify the blocks as `walk_blocks` does, and return the height of the last one."""
+    count = (until or folder.last_height()) - start.height
+    return start.height + sum(
+        1 for __ in track(BLOCKS_CHECKED, walk_blocks(folder, start, until=until), count)
+    )
 
 
 def check_reaches(folder: BackupFolder, start: Start, until: int | None) -> None:
@@ -148,7 +204,7 @@ def check_reaches(folder: BackupFolder, start: Start, until: int | None) -> None
     """
     first = max(1, start.height)
     end = until if until is not None and until >= first else None
-    last = max((one.block.height for one in walk_blocks(folder, start, until=end)), default=start.height)
+    last = check_blocks(folder, start, end)
     if until is not None and not first <= until <= last:
         raise OperationError(
             "backup.height",
@@ -182,7 +238,7 @@ def make_store(
     genesis: Genesis,
     start: Start,
     path: Path,
-    on_height: OnHeight = lambda height: None,
+    *,
     limit_bytes: int | None = None,
     until: int | None = None,
 ) -> Height:
@@ -198,17 +254,22 @@ def make_store(
     if path.exists() and not _is_begun(folder, start, path, limit_bytes, until):
         shutil.rmtree(path)
     if not path.exists():
-        if start.height:
-            verified = open_snapshot(folder.snapshots, start.height, genesis, start.trust.accepted)
-            restore_store(verified, folder.snapshots, path)
-        else:
-            found_store(path, genesis)
+        begin_store(genesis, start, path)
     store = Store.open(path, limit_bytes=limit_bytes)
     try:
-        execute(store, walk_blocks(folder, start, store.head().height, until), on_height)
+        execute(store, walk_blocks(folder, start, store.head().height, until), until or folder.last_height())
         return store.head().height
     finally:
         store.close()
+
+
+def begin_store(genesis: Genesis, start: Start, path: Path) -> None:
+    """Create the database on which the first block after a start is executed."""
+    if start.snapshot is None:
+        found_store(path, genesis)
+    else:
+        verified = open_snapshot(start.snapshot, start.height, genesis, start.trust.accepted)
+        restore_store(verified, start.snapshot, path)
 
 
 def _is_begun(
@@ -223,20 +284,23 @@ def _is_begun(
     return found is not None and found.block.id == head.block_id
 
 
-def execute(store: Store, blocks: Iterable[ProvedBlock], on_height: OnHeight) -> None:
+def execute(store: Store, blocks: Iterable[ProvedBlock], last: int) -> None:
     """Execute blocks that follow the head of a store, and write them.
+
+    Args:
+        last: the height at which they are expected to end, for the report of progress.
 
     Raises:
         OperationError: backup.rules: this program makes other books of them than the quorum did.
     """
-    executor, ahead = Executor(store), Ahead()
+    executor, ahead, first = Executor(store), Ahead(), store.head().height
 
     def write() -> None:
         nonlocal ahead
         if ahead.blocks:
             executor.write(ahead.blocks)
             executor.advance(ahead.blocks[-1][0])
-            on_height(executor.head.height)
+            report(_EXECUTING, executor.head.height - first, last - first)
             ahead = Ahead()
 
     for block, certificate, restart in blocks:

@@ -51,7 +51,7 @@ class DatedFile(NamedTuple):
     @property
     def age_days(self) -> int:
         """Return how many days ago it was sealed."""
-        return (_today() - self.day).days
+        return (read_today() - self.day).days
 
 
 class SealedFolder:
@@ -71,7 +71,7 @@ class SealedFolder:
     def locate_today(self, kind: Kind, owner: Address) -> Path:
         """Return the path for an owner's file of today, and create the directory."""
         self.path.mkdir(mode=0o700, exist_ok=True)
-        return self.path / f"{_today()}-{kind}-{owner.hex()}.sealed"
+        return self.path / f"{read_today()}-{kind}-{owner.hex()}.sealed"
 
     def locate_draft(self, kind: Kind, owner: Address) -> Path:
         """Return the path at which to write a file before `publish` names it."""
@@ -145,5 +145,6 @@ def copy_whole(source: Path, target: Path) -> None:
         shutil.copyfileobj(original, copy)
 
 
-def _today() -> date:
+def read_today() -> date:
+    """Return the day in UTC, by which sealed files are dated."""
     return datetime.fromtimestamp(time.time(), UTC).date()

@@ -11,6 +11,7 @@ from protocol.chain.block import Header
 from protocol.errors import Code, Rejected
 from protocol.light import trust_genesis
 from protocol.merkle.proof import STATE_LEVELS_MAX
+from protocol.merkle.salts import VALUE_MARK
 from protocol.merkle.tree import StateTree
 from protocol.params import STATE_KEY_BYTES_MAX, STATE_VALUE_BYTES_MAX
 from protocol.sync.snapshot import (
@@ -68,7 +69,11 @@ def numbered(count: int) -> dict[bytes, bytes]:
 
 @settings(max_examples=60, deadline=None)
 @given(
-    st.dictionaries(st.binary(min_size=1, max_size=64), st.binary(max_size=80), max_size=120),
+    st.dictionaries(
+        st.binary(min_size=1, max_size=64),
+        st.binary(max_size=80).filter(lambda value: not value.startswith(VALUE_MARK)),  # No row begins so.
+        max_size=120,
+    ),
     st.sampled_from([4, 8, 12]),
     st.integers(0, 4_000),
 )

@@ -80,7 +80,7 @@ def open_day_end(store: Store, day: date, scratch: Path) -> Iterator[StateReader
         found_store(Path(folder.name, "store"), store.genesis())
         limit_bytes = store.environment.map_bytes()
         with closing(Store.open(Path(folder.name, "store"), limit_bytes=limit_bytes)) as replayed:
-            execute(replayed, _walk_blocks(store, height), lambda _: None)
+            execute(replayed, _walk_blocks(store, height), height)
             with replayed.view() as state:
                 yield state
 

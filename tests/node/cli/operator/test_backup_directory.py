@@ -6,12 +6,17 @@ import time
 
 import pytest
 
+from node.backoffice.directory.items import Document, make_item
 from node.backoffice.directory.reading import Files
+from node.common.ipc.directory_messages import AskDirectory
+from node.store.backup.sealed_attachments import SealedAttachments
 from node.store.backup.sealed_folder import SEALED_DAYS_MAX
 from node.store.store import Store
 from node.wallet.keyring import Keyring
 from node.wallet.paper_key import generate_paper_key
 from node.wallet.recovery_key import derive_recovery_key, format_public_half
+from node.wallet.sealed_file import DirectoryItem, check_intact, read_header, read_sealed, write_sealed
+from protocol.contracts.directory.records import EntryKind
 from protocol.vm.view import View
 from tests.node.backoffice.notifier.conftest import type_coopd
 from tests.node.cli.member.directory_town import PEOPLE, bare_town, directory_coop, serve  # noqa: F401
@@ -143,6 +148,109 @@ def test_a_restore_leaves_out_who_was_erased_after_the_file_was_sealed(town, tmp
         }
     store.close()
     assert (names["m0"].name, names["visitor"], len(vault.list_uploads())) == ("Tumaini Wambiro", None, 6)
+
+
+SCAN_BYTES = 100_000
+
+
+def attach(town, who):
+    """File a scan about somebody, and return its item."""
+    item = make_item(person(who).address, EntryKind.ATTACHMENT, Document(name="id.png"), bytes(SCAN_BYTES))
+    town.keeper.vault.add_uploads([item], town.coop.time)
+    town.coop.do(
+        town.coop.registrar, c("directory.attach", person(who), item.kind, item.compute_commitment())
+    )
+    town.keeper(AskDirectory())
+    return item
+
+
+def is_here(town, item):
+    return town.keeper.vault.find(item.account, item.compute_commitment()) == item
+
+
+def count_scans(backup):
+    """Count the scans for which the sealed files have room."""
+    return sum(file.stat().st_size // SCAN_BYTES for file in backup.glob("sealed/**/*.sealed"))
+
+
+def test_an_attachment_is_sealed_once_and_comes_back(town, tmp_path_factory, monkeypatch):
+    backup, scans = tmp_path_factory.mktemp("backup"), [attach(town, "m0")]
+    install_key(town)
+    town.keeper.vault.save_index(1, b"names")
+    back_up(town, backup)
+    (first,) = backup.glob("sealed/attachments/*")
+    sealed = first.read_bytes()
+    scans.append(attach(town, "visitor"))
+    for _ in range(3):
+        town.coop.run(seconds=DAY)
+        back_up(town, backup)
+    assert count_scans(backup) == 2 and first.read_bytes() == sealed
+    (private, *_) = backup.glob("sealed/*-node-*")
+    files = read_sealed(private, town.coop.genesis.compute_hash(), derive_recovery_key(PAPER))
+    assert not any(one.path.startswith("directory") for one in files), "the search index is in no backup"
+    town.keeper.vault.wipe_all()
+    assert "backup.wrong_key" in unseal(monkeypatch, town.folder, backup, paper=generate_paper_key())
+    assert "directory restored: 10." in unseal(
+        monkeypatch, town.folder, max(backup.glob("sealed/*-directory-*"))
+    )
+    assert all(is_here(town, scan) for scan in scans)
+
+
+def test_an_attachment_is_sealed_again_if_it_is_damaged_or_the_key_is_replaced(
+    town, tmp_path_factory, monkeypatch
+):
+    backup, scan, paper = tmp_path_factory.mktemp("backup"), attach(town, "m0"), generate_paper_key()
+    install_key(town)
+    back_up(town, backup)
+    (file,) = backup.glob("sealed/attachments/*")
+    file.write_bytes(file.read_bytes()[:-200])
+    assert "backup.sealed" in type_coopd(town.folder, "backup", "verify", str(backup)).text
+    header, days = read_header(file), 0
+    while SealedAttachments(backup / "sealed").has(scan.compute_commitment(), header):
+        town.coop.run(seconds=DAY)
+        assert (days := days + 1) < SEALED_DAYS_MAX
+    back_up(town, backup)
+    check_intact(file)
+    (town.folder / "recovery-key.pub").write_bytes(format_public_half(derive_recovery_key(paper).public_key))
+    back_up(town, backup)
+    town.keeper.vault.wipe_all()
+    assert "lacks nothing" in unseal(monkeypatch, town.folder, backup, paper=paper) and is_here(town, scan)
+
+
+def test_only_an_attachment_that_the_ledger_no_longer_names_expires(town, tmp_path_factory, monkeypatch):
+    backup, behind = tmp_path_factory.mktemp("backup"), tmp_path_factory.mktemp("behind")
+    install_key(town)
+    town.coop.run(seconds=1_828 * DAY)
+    back_up(town, backup)
+    shutil.copytree(town.folder / "keys", behind / "keys")
+    type_coopd(behind, "backup", "restore", str(backup))
+    kept, erased = attach(town, "m0"), attach(town, "visitor")
+    back_up(town, backup)
+    assert type_coopd(behind, "backup", "run", str(backup)).code == 0
+    assert not list(backup.glob("sealed/attachments/*removed*")), "a node that is behind cannot tell"
+    town.coop.run(seconds=DAY)
+    town.ok("reg", f"--yes directory erase {town.address('visitor')}")
+    back_up(town, backup)
+    town.keeper.vault.wipe_all()
+    for days, scans in ((SEALED_DAYS_MAX - 2, 2), (1, 1), (SEALED_DAYS_MAX, 1)):
+        town.coop.run(seconds=days * DAY)
+        back_up(town, backup)
+        assert count_scans(backup) == scans
+    assert "lacks nothing" in unseal(monkeypatch, town.folder, backup)
+    assert is_here(town, kept) and not is_here(town, erased)
+
+
+def test_a_daily_file_of_an_earlier_release_brings_its_attachments(town, tmp_path_factory, monkeypatch):
+    backup, scan = tmp_path_factory.mktemp("backup"), attach(town, "m0")
+    install_key(town)
+    back_up(town, backup)
+    (file,) = backup.glob("sealed/*-directory-*")
+    with town.chain.store.view() as state:
+        items = [DirectoryItem(one.raw) for one in Files(View(state), town.keeper.vault).walk_items()]
+    write_sealed(file, read_header(file), items)
+    shutil.rmtree(backup / "sealed" / "attachments")
+    town.keeper.vault.wipe_all()
+    assert "lacks nothing" in unseal(monkeypatch, town.folder, backup) and is_here(town, scan)
 
 
 def test_a_restore_reports_a_finding_whose_text_is_nowhere(town, tmp_path_factory, monkeypatch):

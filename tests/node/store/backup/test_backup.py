@@ -10,6 +10,7 @@ import pytest
 from node.backoffice.accounting.invariants import find_money_faults
 from node.cli.operator.export import write_books
 from node.common.errors import OperationError
+from node.common.progress import reporting
 from node.store.backup import folder as module
 from node.store.backup.create import find_gaps, write_backup
 from node.store.backup.folder import BackupFolder, BlockRange
@@ -71,13 +72,14 @@ def test_a_restore_that_was_stopped_goes_on(store: Store, backup: BackupFolder, 
     genesis, seen = store.genesis(), list[int]()
     start = open_backup(backup, genesis)
 
-    def stop(height: int) -> None:
+    def stop(*report: object) -> None:
         raise KeyboardInterrupt
 
-    with pytest.raises(KeyboardInterrupt):
-        make_store(backup, genesis, start, tmp_path / "store", stop)
-    assert make_store(backup, genesis, start, tmp_path / "store", seen.append) == store.head().height
-    assert seen[0] > BLOCKS_A_WRITE_MAX
+    with pytest.raises(KeyboardInterrupt), reporting(stop):
+        make_store(backup, genesis, start, tmp_path / "store")
+    with reporting(lambda step, done, total: seen.append(done)):
+        assert make_store(backup, genesis, start, tmp_path / "store") == store.head().height
+    assert seen[-1] == store.head().height - BLOCKS_A_WRITE_MAX
     steps = [after - before for before, after in pairwise(seen)]
     assert max(steps) == BLOCKS_A_WRITE_MAX
 

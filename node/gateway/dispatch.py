@@ -20,6 +20,7 @@ from node.common.i18n.translation import as_message
 from node.common.rpc_errors import RpcFailure, Standing, error_object, failure_of
 from node.gateway.json_text import BadJson, count_values, parse_json, write_json
 from node.gateway.request_resources import Work
+from node.store.indexing import IndexBehind
 from protocol.errors import Rejected, VersionsMissing
 
 if TYPE_CHECKING:
@@ -199,6 +200,10 @@ class Dispatcher(Generic[C]):
             failure = RpcFailure(
                 "chain.upgrade_missing",
                 detail=_("it runs contract {missing}", missing=as_message(missing)),
+            )
+        except IndexBehind:
+            failure = RpcFailure(
+                "node.not_ready", detail=_("it is indexing the blocks of an earlier version")
             )
         except Exception as bug:
             self._on_bug(reply.method, bug)

@@ -12,24 +12,27 @@ from typing import Final, NamedTuple
 
 from node.backoffice.controls import exceptions
 from node.backoffice.controls.review import PlacedAct, list_counted_acts
+from node.backoffice.controls.trail_search import read_place, sort_as_executed
 from node.client.instructions import list_calls
+from node.gateway.exception_suspects import IN_CUSTODY, walk_suspects
 from node.gateway.redaction import Parties, list_legs
 from node.gateway.service import Call
-from protocol.chain.receipt import Event, Receipt, decode_receipt
-from protocol.chain.transaction import Transaction, decode_signed
+from node.store.rare_events import Place, list_kinds
+from protocol.chain.receipt import Event, Receipt
+from protocol.chain.transaction import Transaction
 from protocol.codec import Value
 from protocol.contracts.controls import requests
 from protocol.contracts.controls.events import Approved, Executed, Requested
 from protocol.contracts.controls.officers import Officers
 from protocol.contracts.controls.persons import list_accounts
+from protocol.contracts.controls.records import ID as CONTROLS
 from protocol.contracts.ledger.accounts import AccountName
 from protocol.contracts.ledger.chart import Chart
 from protocol.params import JOB_INDEX_FIRST
 from protocol.types import Address, Height, TxId
 from protocol.vm.view import View
 
-_IN_CUSTODY: Final = (Chart.BANK, Chart.CASH)
-"""A teller's till and a custodian's bank account are the co-op's."""
+_OF_FILINGS: Final = list_kinds(Requested, Approved)
 _OF_LOANS: Final = (Chart.LOANS, Chart.INTEREST_RECEIVABLE, Chart.PENALTIES_RECEIVABLE)
 
 
@@ -75,86 +78,76 @@ class Entry:
 class ExceptionScan:
     """One reading of some blocks.
 
-    Cost: their transactions, and the receipts of all later blocks, which show who has left office since.
+    Cost: the rare events of these blocks, and what they have posted to officers' own accounts.
     """
 
     def __init__(self, call: Call, heights: range) -> None:
         self._call, self._heights, self._base = call, heights, call.store.base()
-        self._filings: dict[int, Filing] = {}
-        self._counted: dict[tuple[int, int], list[PlacedAct]] = defaultdict(list)
+        self._index = call.store.index
+        self._counted: dict[Place, list[PlacedAct]] = defaultdict(list)
         self._declared = exceptions.index_duties(call.facts.registry)
         with call.view() as view:
             present = Officers(view)
             self._officers = {*present.roles, *present.founders}
             for act in list_counted_acts(view, heights):
-                self._counted[act.height, act.row.index].append(act)
+                self._counted[Place(act.height, act.row.index)].append(act)
 
     def walk(self) -> Iterator[Entry | None]:
         """Yield the entries, oldest first, and None wherever else the caller may pause."""
-        yield from self._look_back()
+        yield from self._find_former_officers()
         for (height, _), acts in sorted(self._counted.items()):
             if height <= self._base:
                 yield Entry(acts[0].row.time, acts, list(dict.fromkeys(act.duty for act in acts)))
-        for height in range(max(self._heights.start, self._base + 1), self._heights.stop):
-            yield from map(self._read, self._list_receipts(height))
+        places = {place for place in self._counted if place.height > self._base}
+        stored = range(max(self._heights.start, self._base + 1), self._heights.stop)
+        for some in walk_suspects(self._call, stored, self._officers, self._declared):
+            places.update(some)
             yield None
+        for place in sort_as_executed(places):
+            found = self._read_place(place)
+            yield None if found is None else self._read(*found)
         assert all(height <= self._base for height, _ in self._counted), "each counted act has its receipt"
 
-    def _list_receipts(self, height: int) -> list[Receipt]:
-        store = self._call.store
-        return list(map(decode_receipt, (*store.run_receipts(height), *store.receipts(height))))
+    def _read_place(self, place: Place) -> tuple[Receipt, Transaction | None] | None:
+        return read_place(self._call.store, self._call.facts.genesis_hash, place)
 
-    def _find_transaction(self, receipt: Receipt) -> Transaction | None:
-        found = None if receipt.index >= JOB_INDEX_FIRST else self._call.store.transaction(receipt.tx_id)
-        return None if found is None else decode_signed(found[2], self._call.facts.genesis_hash).tx
-
-    def _look_back(self) -> Iterator[None]:
-        """Find who has held an office, and who filed and approved the requests that ran in the period."""
-        unfiled: set[int] = set()
-        for height in range(self._call.height, self._base, -1):
-            if height < self._heights.start and not unfiled:
-                break
-            with self._call.view() as view:
-                for receipt in reversed(self._list_receipts(height)):
-                    if height >= self._heights.start:
-                        self._officers.update(exceptions.list_former_officers(view, receipt.events))
-                    if height in self._heights:
-                        unfiled.update(one.request for one in Executed.find_all(receipt.events))
-                    self._note_filings(receipt, unfiled)
+    def _find_former_officers(self) -> Iterator[None]:
+        """Add who has left office since the period began, and the other accounts of all officers."""
+        since = range(self._heights.start, self._call.height + 1)
+        for place in self._index.walk(exceptions.OF_FORMER_OFFICERS, since):
+            if found := self._read_place(place):
+                with self._call.view() as view:
+                    self._officers.update(exceptions.list_former_officers(view, found[0].events))
             yield None
         with self._call.view() as view:
             self._officers.update(list_accounts(view, self._officers))
 
-    def _note_filings(self, receipt: Receipt, unfiled: set[int]) -> None:
-        for approval in reversed(Approved.find_all(receipt.events)):
-            if approval.request in unfiled:
-                filing = self._filings.setdefault(approval.request, Filing())
-                filing.approves.setdefault(approval.signer, approval.approves)
-        for filed in Requested.find_all(receipt.events):
-            if filed.request in unfiled:
-                unfiled.remove(filed.request)
-                filing, tx = (
-                    self._filings.setdefault(filed.request, Filing()),
-                    self._find_transaction(receipt),
-                )
+    def _find_filing(self, request: int) -> Filing:
+        """Find who filed and approved a request that has run, the last approval first."""
+        filing, heights = Filing(), range(self._heights.stop)
+        places = sort_as_executed(self._index.find_about(CONTROLS, request, heights, _OF_FILINGS))
+        for receipt, tx in filter(None, map(self._read_place, reversed(places))):
+            for approval in reversed(Approved.find_all(receipt.events)):
+                if approval.request == request:
+                    filing.approves.setdefault(approval.signer, approval.approves)
+            for filed in [one for one in Requested.find_all(receipt.events) if one.request == request]:
                 filing.approves[filed.maker] = True
                 for call, result in zip(list_calls(tx.program), receipt.results, strict=True) if tx else ():
                     match call:
                         case (requests.request.contract, requests.request.id, _, (bytes(program), _)):
-                            filing.calls += list_calls(program) if result == filed.request else ()
+                            filing.calls += list_calls(program) if result == request else ()
+        return filing
 
-    def _read(self, receipt: Receipt) -> Entry | None:
-        if not receipt.is_ok:
-            return None
-        events, tx = receipt.events, self._find_transaction(receipt)
-        filings = [self._filings.get(one.request, Filing()) for one in Executed.find_all(events)]
+    def _read(self, receipt: Receipt, tx: Transaction | None) -> Entry | None:
+        events = receipt.events
+        filings = [self._find_filing(one.request) for one in Executed.find_all(events)]
         made = [*(list_calls(tx.program) if tx else ()), *[call for one in filings for call in one.calls]]
         with self._call.view() as view:
             calls = exceptions.list_effective_calls(view, made, events)
             earlier = list(exceptions.list_item_signers(view, events))
             postings = list(self._list_own_postings(view, receipt))
             own = list(self._list_own_events(view, receipt, {one.officer for one in postings}))
-        counted = self._counted.pop((receipt.height, receipt.index), [])
+        counted = self._counted.pop(Place(receipt.height, receipt.index), [])
         duties = [*[act.duty for act in counted], *exceptions.list_judged_duties(events)]
         duties = duties or exceptions.list_declared_duties(self._declared, calls, events)
         if not (duties or postings or own or any(map(exceptions.classify, events))):
@@ -183,5 +176,5 @@ class ExceptionScan:
                 name, owners = AccountName.from_key(account), parties.of_account(account)
                 if name.class_ in _OF_LOANS and receipt.index < JOB_INDEX_FIRST:
                     owners = parties.of_posting(replace(leg.row, contra=account))
-                for owner in owners & self._officers if name.class_ not in _IN_CUSTODY else ():
+                for owner in owners & self._officers if name.class_ not in IN_CUSTODY else ():
                     yield OwnPosting(owner, name.class_, name.asset, sign * leg.row.amount)

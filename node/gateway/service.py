@@ -17,7 +17,6 @@ from typing import Any, Final
 from node.backoffice.audit.access_log import ReadLog
 from node.backoffice.audit.populations import Listed
 from node.backoffice.audit.sampling import Population
-from node.backoffice.controls.trail import Trail
 from node.backoffice.loans.arrears import ArrearsIndex
 from node.backoffice.risk.past_balances import Moment
 from node.client.json_values import parse_network_address, to_hex
@@ -140,7 +139,8 @@ class Service:
         self.faults = FaultReports(home)
         self.populations: dict[tuple[Population, int, Moment], Listed] = {}
         self.waiting = PendingItems()
-        self.trail = Trail()
+        self.purposes: OrderedDict[bytes, str] = OrderedDict()
+        """The descriptions of the vouchers that were shown last, by their digests."""
         self.reviews: dict[tuple[int, int, str], tuple[Iterator[Any], list[Any]]] = {}
         """The lists of monthly reviews that are being read, by their blocks and language."""
         self.arrears = ArrearsIndex()

@@ -15,11 +15,13 @@ from typing import Final
 from node.store import blocks
 from node.store.environment import Txn
 from node.store.history import is_journal_sound
+from node.store.indexing import is_current
+from node.store.lookups import compute_rows
 from node.store.packing import pack_changes
 from node.store.run_filters import is_filter_sound
 from node.store.runs import is_run_sound
 from node.store.state import StateView
-from node.store.tables import FILTERS, JOURNAL, SCHEMA, UNDO
+from node.store.tables import FILTERS, JOURNAL, LOOKUPS, SCHEMA, UNDO
 from protocol.errors import Rejected
 from protocol.merkle.salted_tree import SaltedTree
 
@@ -40,6 +42,13 @@ def find_row_faults(txn: Txn) -> Iterator[str]:
         for key, row in txn.ascend(table):
             if not _is_sound(table, key, row):
                 yield _tell(table, key)
+
+
+def find_lookup_fault(txn: Txn) -> str | None:
+    """Compare the lookups with the state, which is known to be sound."""
+    if is_current(txn) and list(txn.ascend(LOOKUPS)) != [(row, b"") for row in compute_rows(txn)]:
+        return f"{LOOKUPS}: they differ from the state"
+    return None
 
 
 def find_next_fault(txn: Txn, table: str, after: bytes) -> tuple[bytes | None, str | None]:

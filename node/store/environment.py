@@ -338,6 +338,13 @@ class Environment:
             raw.close()
             os.close(lock)
 
+    def find_optional(self, tables: Iterable[str]) -> None:
+        """Open those of some optional tables that the writer has created since this reader opened."""
+        for name in [one for one in tables if one not in self._handles]:
+            with _translated(self._path), suppress(lmdb.NotFoundError):
+                # A new dictionary, since the transactions that are open cannot use the table.
+                self._handles = {**self._handles, name: self._lmdb.open_db(name.encode(), create=False)}
+
     def close(self) -> None:
         """Close the environment and give the lock back; all transactions must have ended."""
         self._lmdb.close()

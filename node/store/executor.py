@@ -387,6 +387,7 @@ class Executor:
             execution.job_touched,
             proof,
             execution.next_record,
+            execution.receipts + execution.job_receipts,
         )
 
     def advance(self, prepared: Prepared) -> None:

@@ -71,7 +71,7 @@ def save_history(txn: Txn, commit: BlockCommit) -> None:
     runs = _save_runs(txn, commit)
     append_run(txn, TX_INDEX, height, list_tx_entries(height, ids, runs))
     touched = [*enumerate(commit.touched), *enumerate(commit.job_touched, JOB_INDEX_FIRST)]
-    places = [(_place(height, index), accounts) for index, accounts in touched]
+    places = [(encode_place(height, index), accounts) for index, accounts in touched]
     entries = [address + place for place, accounts in places for address in accounts]
     append_run(txn, ACCOUNT_INDEX, height, entries)
     save_journal(txn, height, commit.journal)
@@ -102,7 +102,7 @@ def list_journal_rows(execution: Execution) -> tuple[tuple[bytes, bytes], ...]:
 def list_tx_entries(height: Height, ids: Sequence[TxId], runs: Sequence[TxId] = ()) -> list[bytes]:
     """List the entries by which the transactions of a block and the runs of its jobs are found."""
     places = [*enumerate(ids), *enumerate(runs, JOB_INDEX_FIRST)]
-    return [run_id[:ID_PREFIX_BYTES] + _place(height, index) for index, run_id in places]
+    return [run_id[:ID_PREFIX_BYTES] + encode_place(height, index) for index, run_id in places]
 
 
 def walk_tx_runs(txn: Txn) -> Iterator[list[bytes]]:
@@ -124,9 +124,17 @@ def is_journal_sound(key: bytes, packed: bytes) -> bool:
     return bool(rows) and pack_list(rows) == packed and _digest_journal(key, rows[:-1]) == rows[-1]
 
 
-def _place(height: int, index: int) -> bytes:
+def encode_place(height: int, index: int) -> bytes:
+    """Write where a transaction or a job stands, as the entries of indexes hold it."""
     short = min(index, JOB_BIT) if index < JOB_INDEX_FIRST else JOB_BIT | (index - JOB_INDEX_FIRST)
     return (height << 16 | short).to_bytes(PLACE_BYTES, "big")
+
+
+def decode_place(place: bytes) -> tuple[Height, int]:
+    """Read the height and the index that `encode_place` has written."""
+    number = int.from_bytes(place, "big")
+    index = number & 0xFFFF
+    return Height(number >> 16), JOB_INDEX_FIRST + (index ^ JOB_BIT) if index & JOB_BIT else index
 
 
 def find_transaction(peek: Peek, tx_id: bytes) -> TxPlace | None:
@@ -150,7 +158,7 @@ def find_account_transactions(
         before: (height, index) below which to begin; None begins at the newest.
     """
     assert len(address) == ADDRESS_BYTES
-    below = None if before is None else address + _place(*before)
+    below = None if before is None else address + encode_place(*before)
     entries = find_entries(peek, ACCOUNT_INDEX, address, below)
     return [read_place(peek, entry[ADDRESS_BYTES:]) for entry in islice(entries, limit)]
 
@@ -174,6 +182,16 @@ def find_journal(peek: Peek, account: bytes, before: int | None, limit: int) -> 
         if rows[-1].sequence == 1:
             break  # the account has no older row, so older runs need not be asked
     return rows
+
+
+def find_rows_within(peek: Peek, account: bytes, heights: range) -> Iterator[bytes]:
+    """Find the journal rows that some blocks have posted to a ledger account, newest first."""
+    for entry in find_entries(peek, JOURNAL_INDEX, account, None, heights.start):
+        _, height, at = _JOURNAL_ENTRY.unpack(entry)
+        if int.from_bytes(height, "big") in heights:
+            packed = peek.get(JOURNAL, b"\0\0" + height)
+            assert packed is not None, "an index entry without its row"
+            yield unpack_item(packed, at)
 
 
 def load_receipt(peek: Peek, place: TxPlace) -> bytes:
@@ -212,16 +230,14 @@ def load_tx_ids(txn: Txn, height: int) -> tuple[TxId, ...]:
 
 def find_place(peek: Peek, height: int, index: int) -> TxPlace:
     """Find the transaction, or the run of a job, that a journal row names."""
-    return read_place(peek, _place(height, index))
+    return read_place(peek, encode_place(height, index))
 
 
 def read_place(peek: Peek, place: bytes) -> TxPlace:
     """Read what an entry of an index leads to."""
-    number = int.from_bytes(place, "big")
-    height, index = Height(number >> 16), number & 0xFFFF
-    if index & JOB_BIT:
-        at = index ^ JOB_BIT
-        return TxPlace(height, JOB_INDEX_FIRST + at, peek_run_id(peek, height, at))
+    height, index = decode_place(place)
+    if index >= JOB_INDEX_FIRST:
+        return TxPlace(height, index, peek_run_id(peek, height, index - JOB_INDEX_FIRST))
     ids = peek.get(TX_IDS, height_key(height))
     assert ids is not None, "an index entry without its block"
     return TxPlace(height, index, TxId(bytes(ids[32 * index : 32 * index + 32])))

@@ -185,6 +185,7 @@ class _Walk:
             fault = None
         else:
             fault = derived_data.find_undo_fault(self._txn, self._view, tree)
+            fault = fault or derived_data.find_lookup_fault(self._txn)
         for what in check(self._view) if check is not None else ():
             self._find(self._view.height, f"state: {what}")
         if fault is not None:

@@ -7,6 +7,7 @@ from typing import Final
 from protocol import codec
 from protocol.chain.block import Block
 from protocol.chain.certificate import Certificate
+from protocol.chain.receipt import Receipt
 from protocol.chain.validators import EpochRecord
 from protocol.codec import Reader
 from protocol.params import INT64_MAX, JOB_INDEX_FIRST
@@ -63,6 +64,7 @@ class BlockCommit:
         job_touched: per run of a job, the accounts in whose history it belongs.
         job_proof: what proves these receipts (`jobs.JobProof`); empty when no job ran.
         next_record: the epoch record that takes over, when the block is a seal.
+        receipts: of its transactions and jobs, decoded, for the index of rare events.
     """
 
     block: Block
@@ -75,6 +77,7 @@ class BlockCommit:
     job_touched: tuple[tuple[Address, ...], ...] = ()
     job_proof: bytes = b""
     next_record: EpochRecord | None = None
+    receipts: tuple[Receipt, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)

@@ -15,7 +15,7 @@ heights without overlap, so where entries ascend with time behind their prefix, 
 Cost: adding, about 0.6 us an entry, merges included; finding, about 15 us for a run that is bisected and 1 us
 for one that is skipped. 10^7 journal rows make some 400 runs.
 
-`history.py` defines the entries.
+`history.py` and `rare_events.py` define the entries.
 """
 
 from bisect import bisect_left
@@ -97,16 +97,19 @@ def is_run_sound(key: bytes, run: bytes) -> bool:
     return _name_run(key[:8], run) == key
 
 
-def find_entries(peek: Peek, index: RunIndex, prefix: bytes, below: bytes | None = None) -> Iterator[bytes]:
+def find_entries(
+    peek: Peek, index: RunIndex, prefix: bytes, below: bytes | None = None, lowest: int = 0
+) -> Iterator[bytes]:
     """Walk the entries with a prefix, newest run first and descending inside a run.
 
     Args:
         below: yield entries under this one only; must begin with the prefix.
+        lowest: the runs that end below this height are left out. The last run may still have older entries.
     """
     assert len(prefix) == index.prefix_bytes
     entry_bytes = index.entry_bytes
     limit = below or prefix + b"\xff" * (entry_bytes - len(prefix) + 1)
-    for run in _walk_candidates(peek, index.table, crc32(prefix)):
+    for run in _walk_candidates(peek, index.table, crc32(prefix), lowest.to_bytes(8, "big")):
 
         def entry_at(at: int, run: memoryview = run) -> bytes:
             return bytes(run[at * entry_bytes : (at + 1) * entry_bytes])
@@ -120,15 +123,19 @@ def find_entries(peek: Peek, index: RunIndex, prefix: bytes, below: bytes | None
             yield entry
 
 
-def _walk_candidates(peek: Peek, table: str, mark: int) -> Iterator[memoryview]:
+def _walk_candidates(peek: Peek, table: str, mark: int, lowest: bytes) -> Iterator[memoryview]:
     """Walk the runs that may have entries with a prefix, newest first."""
     filters = peek.descend(FILTERS[table]) if peek.has(FILTERS[table]) else iter(())
     newest = next(filters, None)
     for key, run in peek.descend(table):
         if newest is not None and bytes(key) <= bytes(newest[0]):
             break
+        if bytes(key) < lowest:
+            return
         yield run
     for key, row in () if newest is None else chain((newest,), filters):
+        if bytes(key) < lowest:
+            return
         # An older program that took a snapshot has deleted runs and left their filters.
         if may_contain(row, mark) and (found := peek.get(table, bytes(key))) is not None:
             yield found

@@ -132,8 +132,8 @@ class StateAhead:
             at += 1
 
 
-def save_state(txn: Txn, writes: Mapping[bytes, bytes | None], height: int, past_blocks: int) -> None:
-    """Apply the changes of a block, keeping what they replaced for so many heights."""
+def save_state(txn: Txn, writes: Mapping[bytes, bytes | None], height: int, past_blocks: int) -> list[bytes]:
+    """Apply the changes of a block, keep what they replaced for so many heights, and return their keys."""
     keys = sorted(writes)
     get = txn.getter(STATE)
     txn.append(UNDO, height_key(height), pack_changes([(key, get(key)) for key in keys]))
@@ -150,6 +150,7 @@ def save_state(txn: Txn, writes: Mapping[bytes, bytes | None], height: int, past
     txn.put_many(STATE, rows)
     for key in doomed:
         txn.delete(STATE, key)
+    return keys
 
 
 def save_first_state(txn: Txn, writes: Mapping[bytes, bytes | None]) -> None:

@@ -16,7 +16,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from pathlib import Path
 
-from node.store import blocks, history, jobs, state
+from node.store import blocks, history, indexing, jobs, state
 from node.store.environment import Environment, Peek, Txn
 from node.store.packing import Changes
 from node.store.past_state import PastState
@@ -29,6 +29,7 @@ from protocol.chain.certificate import Certificate
 from protocol.chain.evidence import Evidence
 from protocol.chain.genesis import Genesis
 from protocol.chain.validators import EpochRecord
+from protocol.params import JOB_INDEX_FIRST
 from protocol.sync.snapshot import Anchor
 from protocol.types import Hash32, Height, TxId
 from protocol.vm.view import StateReader
@@ -68,6 +69,7 @@ class Store:
             blocks.save_genesis(txn, genesis, state_root)
             state.save_first_state(txn, state_writes)
             history.save_journal(txn, Height(0), journal)
+            indexing.begin_index(txn)
 
         Environment.create(path, SCHEMA, fill)
 
@@ -88,6 +90,7 @@ class Store:
             blocks.save_anchor(txn, genesis, anchor)
             for chunk in chunks:
                 txn.put_many(STATE, sorted(chunk))
+            indexing.begin_index(txn)
 
         Environment.create(path, SCHEMA, fill)
 
@@ -102,6 +105,8 @@ class Store:
     ) -> "Store":
         """Open the database of a chain; at most one process for writing, others beside it `readonly`.
 
+        A writer first indexes the blocks that another release has written.
+
         Args:
             past_blocks: heights below the head whose state can be asked for.
             limit_bytes: as for `Environment.open`.
@@ -110,7 +115,14 @@ class Store:
             OperationError: as `Environment.open`.
             StorageBroken: the file cannot be read as a database.
         """
-        return cls(Environment.open(path, SCHEMA, readonly=readonly, limit_bytes=limit_bytes), past_blocks)
+        environment = Environment.open(path, SCHEMA, readonly=readonly, limit_bytes=limit_bytes)
+        try:
+            if not readonly:
+                indexing.catch_up(environment)
+        except BaseException:
+            environment.close()
+            raise
+        return cls(environment, past_blocks)
 
     @property
     def environment(self) -> Environment:
@@ -140,7 +152,8 @@ class Store:
             for commit in commits:
                 head = blocks.save_block(txn, commit)
                 history.save_history(txn, commit)
-                state.save_state(txn, commit.writes, head.height, self._past_blocks)
+                changed = state.save_state(txn, commit.writes, head.height, self._past_blocks)
+                indexing.index_commit(txn, commit, changed)
             return head
 
         return self._environment.write(work)
@@ -167,6 +180,7 @@ class Store:
             blocks.save_anchor(txn, genesis, anchor)
             for chunk in read():
                 txn.put_many(STATE, sorted(chunk))
+            indexing.begin_index(txn)
 
         self._environment.write(work)
 
@@ -298,6 +312,26 @@ class Store:
 
     # --- history
 
+    @property
+    def index(self) -> indexing.Index:
+        """Return the index of rare events, with the lookups of loans and memberships."""
+        return indexing.Index(self._environment)
+
+    def receipt_at(self, height: int, index: int) -> bytes | None:
+        """Return the receipt of a transaction or a job by its place; None if there is none."""
+        is_job = index >= JOB_INDEX_FIRST
+        raws, at = (
+            (self.run_receipts(height), index - JOB_INDEX_FIRST) if is_job else (self.receipts(height), index)
+        )
+        return raws[at] if at < len(raws) else None
+
+    def transaction_at(self, height: int, index: int) -> bytes | None:
+        """Return the signed bytes at a place that has a receipt; None for the run of a job."""
+        if index >= JOB_INDEX_FIRST:
+            return None
+        with self._environment.read() as txn:
+            return blocks.load_transaction_bytes(txn, height, index)
+
     def place_of(self, tx_id: bytes) -> TxPlace | None:
         """Return where a committed transaction, or the run of a job, stands."""
         with self._environment.peek() as peek:
@@ -361,6 +395,11 @@ class Store:
         """Return the journal rows of a ledger account (30 bytes), newest first, below a sequence."""
         with self._environment.peek() as peek:
             return history.find_journal(peek, account, before, limit)
+
+    def journal_within(self, account: bytes, heights: range) -> list[bytes]:
+        """Return the journal rows that some blocks have posted to a ledger account, newest first."""
+        with self._environment.peek() as peek:
+            return list(history.find_rows_within(peek, account, heights))
 
     def journal_rows(self, height: int) -> tuple[bytes, ...]:
         """Return all journal rows of a block in the order in which they were posted."""

@@ -11,8 +11,8 @@ from dataclasses import dataclass
 from typing import Final
 
 META: Final = "meta"
-"""`schema`, `genesis`, `head`, `safety`, `founded` (the root of the state of genesis), and `base` of a store
-that began with a snapshot: one row each."""
+"""`schema`, `genesis`, `head`, `safety`, `founded` (the root of the state of genesis), `indexed` (see
+`indexing.py`), and `base` of a store that began with a snapshot: one row each."""
 
 EPOCHS: Final = "epochs"
 """number u32 -> epoch record."""
@@ -59,7 +59,13 @@ job touched."""
 JOURNAL_RUNS: Final = "journal_runs"
 """Runs of: ledger account, 30 bytes | sequence u48 | height u48 | position u32 in the packed rows."""
 
-FILTERS: Final = {index: f"{index}_filters" for index in (TX_RUNS, ACCOUNT_RUNS, JOURNAL_RUNS)}
+EVENT_RUNS: Final = "event_runs"
+"""Runs of the rare events and calls (`rare_events.py`)."""
+
+LOOKUPS: Final = "lookups"
+"""Keys without values, by which loans and memberships are found (`lookups.py`)."""
+
+FILTERS: Final = {index: f"{index}_filters" for index in (TX_RUNS, ACCOUNT_RUNS, JOURNAL_RUNS, EVENT_RUNS)}
 """For each index: key of a finished run -> what it may contain (`run_filters.py`)."""
 
 
@@ -68,8 +74,8 @@ class Schema:
     """Fix the tables of a database and the version of their rows.
 
     Args:
-        optional: tables that only make reads faster, so they need no new version. A writer creates those that
-            are missing, a reader does without them, and an older program ignores them.
+        optional: tables that follow from the others, so they need no new version. A writer creates and fills
+            those that are missing, a reader opens without them, and an older program ignores them.
     """
 
     version: int
@@ -96,5 +102,5 @@ SCHEMA: Final = Schema(
         ACCOUNT_RUNS,
         JOURNAL_RUNS,
     ),
-    tuple(FILTERS.values()),
+    (*FILTERS.values(), EVENT_RUNS, LOOKUPS),
 )

@@ -8,6 +8,7 @@ them.
 from collections.abc import Callable, Iterator, Sequence, Set
 from typing import Final
 
+from node.store.rare_events import list_kinds
 from protocol.chain.receipt import Event
 from protocol.codec import Value
 from protocol.contracts import auth, recovery, sched
@@ -111,6 +112,16 @@ _OF_THE_QUEUE: Final = (
     bookings.book_dated,
     bookings.approve_booking,
 )
+REPORTED: Final = list_kinds(
+    *[record for records in _EVENTS.values() for record in records],
+    *(BookingTurned, till_work.CashCounted, Changed, ServedAtCounter),
+    *(controls.Countersigned, controls.Executed, spending.Requested, spending.Decided),
+)
+"""The events that can make a transaction an exception, whoever has signed it."""
+OF_FORMER_OFFICERS: Final = list_kinds(
+    roles.RoleTurned, auth.RoleRevoked, issue.CashierSet, controls.Stopped, controls.MembershipLinked
+)
+"""The events that `list_former_officers` reads."""
 
 
 def classify(event: Event) -> str | None:

@@ -5,18 +5,17 @@ which `lending` and `multisig` collect approvals themselves. Each item carries i
 a client describes all in one way.
 """
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, field, replace
-from typing import Final
+from functools import partial
+from typing import Final, TypeAlias
 
-from node.backoffice.reminders.officers import may_decide
 from node.backoffice.reminders.reminder import StateAtTime
 from node.backoffice.reminders.standing import (
     Standing,
     encode_call,
     judge_request,
     judge_spending,
-    list_free,
     list_own_requests,
     list_spending,
     read_sum,
@@ -33,6 +32,7 @@ from protocol.contracts.controls.roles import ELECTED, MANAGER, SUPERVISORS
 from protocol.contracts.controls.sites import moves_officers
 from protocol.contracts.controls.treasury_items import TreasuryItem, describe_item
 from protocol.contracts.lending import applications
+from protocol.contracts.lending.decisions import is_for_members
 from protocol.contracts.lending.product_records import get_product
 from protocol.contracts.lending.records import APPROVALS, get_loan
 from protocol.contracts.members.records import get_member
@@ -93,7 +93,7 @@ class Item:
         code: the error with which the last attempt to run it ended; 0: none was made.
         objectors: the members who may reject it because it reports their death or changes their contacts.
         filed: when it began to wait; 0: the state does not say.
-        standing: of a request, a payment or a journal entry in `list_items`; otherwise empty.
+        standing: of a request, a payment or a journal entry from `list_readers`; otherwise empty.
     """
 
     source: str
@@ -118,30 +118,46 @@ class Item:
         return name_item(self.source, self.number)
 
 
+ItemReader: TypeAlias = Callable[[StateAtTime], Item]
+
+
 def name_item(source: str, number: int) -> str:
     """Return the name of an item: `12` for a request, and otherwise such as `payment-3`."""
     return str(number) if source == REQUEST else f"{source}-{number}"
 
 
-def list_items(at: StateAtTime, applications_: Iterable[int]) -> list[Item]:
-    """List everything that waits, by source and then oldest first. Cost: what is open.
+def list_readers(at: StateAtTime, applications_: Iterable[int]) -> list[ItemReader]:
+    """List a function for each thing that waits, by source and then oldest first. Most make a test run.
 
     Args:
         applications_: the numbers of the loans that are applied for.
     """
     return [
-        *[_apply(read_request(at.view, *one), judge_request(at, *one)) for one in list_own_requests(at)],
-        *[_read_spending(at, one) for one in list_spending(at.view)],
-        *[read_application(at, number) for number in applications_],
-        *_list_programs(at),
+        *[partial(_read_judged, number=number, row=row) for number, row in list_own_requests(at)],
+        *[partial(_read_spending, which=one) for one in list_spending(at.view)],
+        *[partial(read_application, number=number) for number in applications_],
+        *[partial(_keep, item=one) for one in _list_programs(at)],
     ]
 
 
-def is_overseer(officers: Officers, account: Address) -> bool:
-    """Return whether an account sees the whole queue: an elected officer, auditor or signing manager."""
-    is_founder = account in officers.founders or officers.is_founding(account)
+def _read_judged(at: StateAtTime, number: int, row: controls.Request) -> Item:
+    return _apply(read_request(at.view, number, row), judge_request(at, number, row))
+
+
+def _keep(at: StateAtTime, item: Item) -> Item:
+    return item
+
+
+def list_overseers(officers: Officers) -> list[Address]:
+    """List who sees the whole queue: the founders, elected officers, auditors and a signing manager."""
     managers = (MANAGER,) if officers.rules.imprest_limits else ()
-    return is_founder or account in officers.list_holders(*ELECTED, AUDITOR, *managers)
+    founders = [*officers.founders, *[one.address for one in officers.founding]]
+    return [*founders, *officers.list_holders(*ELECTED, AUDITOR, *managers)]
+
+
+def is_overseer(officers: Officers, account: Address) -> bool:
+    """Return whether an account sees the whole queue."""
+    return account in list_overseers(officers)
 
 
 def is_involved(item: Item, account: Address) -> bool:
@@ -303,9 +319,10 @@ def read_application(at: StateAtTime, number: int) -> Item:
     """Return a loan application as an item, whether or not it has been decided."""
     view = at.view
     loan = get_loan(view, number)
-    product, borrower = get_product(view, loan.product), get_member(view, loan.member).account
+    product, member = get_product(view, loan.product), get_member(view, loan.member)
+    borrower = member.account
     approvals = tuple([APPROVALS.parts(key)[1] for key, _ in APPROVALS.scan(view, number)])
-    committee = [one for one in at.list_holders(product.committee) if may_decide(view, one, loan)]
+    deciders = () if is_for_members(view, product, member) else at.list_holders(product.committee)
     terms = (loan.product, loan.principal, loan.rows, loan.income, loan.purpose)
     return Item(
         LOAN,
@@ -313,7 +330,7 @@ def read_application(at: StateAtTime, number: int) -> Item:
         borrower,
         encode_call(applications.apply.instruction(borrower, *terms)),
         approvals,
-        list_free(view, committee, approvals),
+        tuple(sorted(set(deciders) - {borrower, *approvals})),
         max(1, product.approvals - len(approvals)),
         (Stake(DutyKind.LOAN_APPROVAL, (borrower,), product.asset, loan.principal),),
         filed=at.begin_of(loan.applied),

@@ -1,11 +1,10 @@
 """Who filed, signed and decided each item of the worklist, and when.
 
 The state forgets a request once it has run, and keeps no time of a signature. So the trail is read from the
-transactions of the officers, and from the jobs that run items after their waiting periods.
+transactions and jobs that concern an item, which `trail_search.py` finds.
 """
 
-from collections import deque
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
 from dataclasses import dataclass, field
 from typing import Final, NamedTuple
 
@@ -22,10 +21,8 @@ from node.backoffice.controls.queue import (
 from node.backoffice.controls.worklist import APPROVING_CALLS, COUNT, RECOVERY
 from node.backoffice.reminders.standing import encode_call
 from node.client.instructions import NamedCall, list_calls, name_call
-from node.store.records import TxPlace
-from node.store.store import Store
-from protocol.chain.receipt import Receipt, decode_receipt
-from protocol.chain.transaction import Transaction, decode_signed
+from protocol.chain.receipt import Receipt
+from protocol.chain.transaction import Transaction
 from protocol.codec import Value
 from protocol.contracts import recovery, sched
 from protocol.contracts.acts import DutyKind, Step
@@ -40,20 +37,14 @@ from protocol.contracts.multisig import methods as multisig
 from protocol.contracts.multisig.records import PendingState
 from protocol.contracts.treasury import bookings, spending
 from protocol.contracts.treasury.records import PaymentState
-from protocol.types import Address, Hash32
+from protocol.types import Address
 from protocol.vm.contract import compute_contract_address
-
-TRAIL_ITEMS_MAX: Final = 2_000
-"""Items that a trail remembers; the oldest is forgotten first."""
-TRAIL_TXS_MAX: Final = 1_000
-"""The newest transactions of one account that a trail reads when it catches up."""
-JOB_OWNERS: Final = tuple(map(compute_contract_address, ("controls", "treasury", "recovery")))
 
 DONE: Final = "done"
 REJECTED: Final = "rejected"
 EXPIRED: Final = "expired"
 
-_PLACES_A_READ: Final = 50
+_RECOVERY_ADDRESS: Final = compute_contract_address("recovery")
 _FILING_CALLS: Final = {
     "controls.request": REQUEST,
     "multisig.propose": PROGRAM,
@@ -93,7 +84,6 @@ class Record:
     Args:
         memo: of the transaction that filed it.
         documents: the digests of the notes and attachments that were put on file in that transaction.
-        purpose: what its voucher says that it is for, once that has been read.
         stakes: of a pending deposit, whose call names neither its member nor its amount.
         against: the reason of each officer who has declined it.
         serves: of a request that only collects the signatures of a payment or a journal entry, the name of
@@ -110,10 +100,14 @@ class Record:
     is_resolution: bool = False
     memo: bytes = b""
     documents: tuple[bytes, ...] = ()
-    purpose: str | None = None
     stakes: tuple[Stake, ...] = ()
     against: dict[Address, str] = field(default_factory=dict)
     serves: str | None = None
+
+    @property
+    def name(self) -> str:
+        """Return the name of its item."""
+        return name_item(self.source, self.number)
 
     def involves(self, account: Address) -> bool:
         """Return whether an account has filed, signed or decided it."""
@@ -122,48 +116,13 @@ class Record:
 
 @dataclass(slots=True)
 class Trail:
-    """The records of the newest items by name, as of a place in the chain."""
+    """The records that some transactions and jobs have made, by name."""
 
     records: dict[str, Record] = field(default_factory=dict)
-    place: tuple[int, int] = (0, 0)
     recoveries: dict[bytes, int] = field(default_factory=dict)
-    declines: deque[Decline] = field(default_factory=lambda: deque(maxlen=TRAIL_ITEMS_MAX))
-    height: int = 0
 
-    def catch_up(
-        self, store: Store, chain: Hash32, height: int, officers: Iterable[Address]
-    ) -> Iterator[None]:
-        """Read on to a height, and yield wherever the caller may pause. Several callers may do this at once.
-
-        Cost: the officers' transactions since the last time.
-        """
-        places: dict[tuple[int, int], TxPlace] = {}
-        for account in (*officers, *JOB_OWNERS):
-            places |= {(one.height, one.index): one for one in self._list_new(store, account, height)}
-            yield
-        for at, place in sorted(places.items()):
-            if at > self.place:
-                self.place = at
-                self._read(store, chain, place)
-                yield
-        self.height = max(self.height, height)
-
-    def _list_new(self, store: Store, account: Address, height: int) -> Iterator[TxPlace]:
-        before = (height + 1, 0)
-        for _ in range(TRAIL_TXS_MAX // _PLACES_A_READ):
-            page = store.account_transactions(account, before, _PLACES_A_READ)
-            new = [one for one in page if (one.height, one.index) > self.place]
-            yield from new
-            if len(new) < _PLACES_A_READ:
-                return
-            before = (new[-1].height, new[-1].index)
-
-    def _read(self, store: Store, chain: Hash32, place: TxPlace) -> None:
-        found, header = store.receipt(place.tx_id), store.header(place.height)
-        if found is None or header is None or not (receipt := decode_receipt(found[2])).is_ok:
-            return
-        signed, time = store.transaction(place.tx_id), header.time_ms // 1_000
-        tx = None if signed is None else decode_signed(signed[2], chain).tx
+    def note(self, receipt: Receipt, tx: Transaction | None, time: int) -> None:
+        """Note the next transaction or job, which has succeeded."""
         by = None if tx is None else self._note_calls(tx, receipt, time)
         self._note_waiting(receipt, time)
         self._note_votes(receipt, time)
@@ -220,7 +179,6 @@ class Trail:
             )
             record.against[event.by] = event.reason
             record.is_resolution |= not event.has_ended
-            self.declines.append(Decline(name_item(record.source, record.number), event, time))
 
     def _open_served(self, request: int) -> Record:
         record = self._open(REQUEST, request)
@@ -272,7 +230,7 @@ class Trail:
             record = self._open(COUNT, cash.hold)
             record.maker, record.filed, record.signed = cash.cashier, time, {cash.cashier: time}
             record.stakes = (Stake(DutyKind.CASH_IN, (cash.member,), cash.asset, cash.amount),)
-        jobs = [one.job for one in sched.Scheduled.find_all(events) if one.owner == JOB_OWNERS[-1]]
+        jobs = [one.job for one in sched.Scheduled.find_all(events) if one.owner == _RECOVERY_ADDRESS]
         for begun, job in zip(recovery.Begun.find_all(events), jobs, strict=False):
             record, self.recoveries[begun.account] = self._open(RECOVERY, job), job
             record.maker, record.filed, record.signed = begun.begun_by, time, {begun.begun_by: time}
@@ -285,10 +243,7 @@ class Trail:
                 self._note_signature(call, signer, signed_at)
 
     def _open(self, source: str, number: int) -> Record:
-        record = self.records.setdefault(name_item(source, number), Record(source, number))
-        if len(self.records) > TRAIL_ITEMS_MAX:
-            del self.records[next(iter(self.records))]
-        return record
+        return self.records.setdefault(name_item(source, number), Record(source, number))
 
 
 def _name_spending(call: NamedCall, result: Value) -> list[str]:
@@ -311,6 +266,7 @@ def _list_outcomes(receipt: Receipt) -> Iterator[tuple[str, int, str]]:
     for entry in bookings.BookingTurned.find_all(events):
         if entry.state in _OF_PAYMENTS:
             yield JOURNAL, entry.booking, _OF_PAYMENTS[entry.state]
+    at_once = {one.loan for one in lending.Asked.find_all(events)}  # The policy decided, so it never waited.
     for loan in lending.Decided.find_all(events):
-        if loan.status in _OF_LOANS:
+        if loan.status in _OF_LOANS and loan.loan not in at_once:
             yield LOAN, loan.loan, _OF_LOANS[loan.status]

@@ -1,7 +1,8 @@
 """An officer's worklist: the approvals queue, second counts and recoveries, with what the officer may do."""
 
-from collections.abc import Iterable, Iterator
-from dataclasses import dataclass, replace
+from collections.abc import Callable, Iterable, Iterator
+from dataclasses import dataclass, field, replace
+from functools import cache
 from typing import Final
 
 from node.backoffice.controls.queue import (
@@ -11,14 +12,16 @@ from node.backoffice.controls.queue import (
     PROGRAM,
     REQUEST,
     Item,
+    ItemReader,
     Stake,
     is_involved,
-    list_items,
+    list_overseers,
+    list_readers,
     name_item,
 )
 from node.backoffice.reminders.cash import list_second_counters
 from node.backoffice.reminders.reminder import StateAtTime
-from node.backoffice.reminders.standing import encode_call, list_free
+from node.backoffice.reminders.standing import encode_call, list_free, list_helpers
 from node.client.instructions import list_calls, name_call
 from protocol.codec import Value
 from protocol.contracts import policies, recovery
@@ -29,8 +32,8 @@ from protocol.contracts.controls.errors import ControlsError
 from protocol.contracts.controls.officers import Officers
 from protocol.contracts.controls.persons import list_accounts
 from protocol.contracts.controls.records import REQUESTS
-from protocol.contracts.controls.requests import could_count, list_needs
-from protocol.contracts.controls.roles import SECOND_OFFICERS, SUPERVISORS
+from protocol.contracts.controls.requests import list_needs
+from protocol.contracts.controls.roles import MANAGER, SECOND_OFFICERS, SUPERVISORS
 from protocol.contracts.controls.second_operator import may_confirm_recovery
 from protocol.contracts.controls.sites import moves_officers
 from protocol.contracts.lending.rules import LendingRules
@@ -67,56 +70,101 @@ APPROVING_CALLS: Final = {
 }
 """The source of the item that a method approves, and the argument that holds its number."""
 
+ITEMS_A_STEP: Final = 4
+"""A test run takes about 2 ms in a co-op with 50 tellers."""
 _HELD_BACK: Final = (Code.OK, ControlsError.SIGNATURES, ControlsError.WAIT)
 
 
 @dataclass(frozen=True, slots=True)
 class Task:
-    """An item as one officer sees it.
+    """An item with what is the same for all officers.
 
     Args:
         signed: whose signatures count.
-        actions: what the officer may do with it now.
         carried_by: the request in which its last approval waits for further officers; 0: none.
-        has_declined: the officer has voted against it, and may still change their mind.
+        approvers: who may approve it now, even after voting against it.
+        retriers: who may attempt it again.
+        is_private: it is the program of a private group.
     """
 
     item: Item
     signed: tuple[Address, ...]
-    actions: tuple[str, ...]
-    carried_by: int = 0
-    has_declined: bool = False
+    carried_by: int
+    approvers: frozenset[Address]
+    retriers: frozenset[Address]
+    is_private: bool
 
-    @property
-    def is_mine(self) -> bool:
-        """Return whether it waits for this officer."""
-        return (APPROVE in self.actions and not self.has_declined) or RETRY in self.actions
+    def waits_for(self, officer: Address) -> bool:
+        """Return whether it waits for an officer who is on duty."""
+        is_asked = officer in self.approvers and officer not in dict(self.item.standing.against)
+        return is_asked or officer in self.retriers
 
 
-def list_tasks(at: StateAtTime, applications: Iterable[int], reader: Address, sees_all: bool) -> list[Task]:
-    """List what waits and an officer may see, earliest deadline first and then oldest first.
-
-    Cost: what is open.
+@dataclass(slots=True)
+class Worklist:
+    """What waits at one height. Its readers compute it together, a step at a time, and then share it.
 
     Args:
-        applications: the numbers of the loans that are applied for.
-        sees_all: the officer oversees everything but the programs of private groups.
+        queue: the items of the approvals queue, by source and then oldest first.
+        tasks: those and the second counts and recoveries, earliest deadline first and then oldest first.
+            None until the last step.
+        overseers: who sees everything but the programs of private groups.
     """
-    officers = Officers(at.view)
-    items = [*list_items(at, applications), *_list_counts(at), *_list_recoveries(at)]
-    carriers = {
-        name: item.number for item in items if item.source == REQUEST for name in list_approved(item.program)
-    }
-    tasks = []
-    for item in [_bring_up_to_date(at, officers, one) for one in items]:
-        is_watched = item.source == COUNT and reader in officers.list_holders(TREASURER)
-        is_private = item.source == PROGRAM and not is_board_program(at.view, item.number)
-        if is_involved(item, reader) or is_watched or (sees_all and not is_private):
-            carried_by = carriers.get(item.name, 0)
-            actions = tuple(_list_actions(at, officers, item, reader, is_carried=bool(carried_by)))
-            has_declined = reader in dict(item.standing.against)
-            tasks.append(Task(item, _list_signed(item), actions, carried_by, has_declined))
-    return sorted(tasks, key=lambda one: (not one.item.expires, one.item.expires, one.item.filed))
+
+    height: int
+    queue: list[Item] = field(default_factory=list)
+    tasks: list[Task] | None = None
+    overseers: frozenset[Address] = frozenset()
+    _treasurers: frozenset[Address] = frozenset()
+    _readers: list[ItemReader] | None = None
+
+    def step(self, at: StateAtTime, list_applications: Callable[[View], Iterable[int]]) -> None:
+        """Read the next items in the state of its height, or finish. A step that raises can be repeated."""
+        if self._readers is None:
+            self._readers = list_readers(at, list_applications(at.view))
+        elif readers := self._readers[len(self.queue) :][:ITEMS_A_STEP]:
+            self.queue += [read(at) for read in readers]
+        else:
+            self._finish(at)
+
+    def _finish(self, at: StateAtTime) -> None:
+        officers, items = at.signers, [*self.queue, *_list_counts(at), *_list_recoveries(at)]
+        requests = [item for item in items if item.source == REQUEST]
+        carriers = {name: item.number for item in requests for name in list_approved(item.program)}
+        tasks = [_make_task(at, _bring_up_to_date(at, one), carriers.get(one.name, 0)) for one in items]
+        self.overseers = frozenset([*list_overseers(officers), *officers.list_holders(MANAGER)])
+        self._treasurers = frozenset(officers.list_holders(TREASURER))
+        self.tasks = sorted(tasks, key=lambda one: (not one.item.expires, one.item.expires, one.item.filed))
+
+    def select(self, reader: Address) -> list[Task]:
+        """List the tasks that an officer may see."""
+        assert self.tasks is not None, "all steps have been taken"
+        sees_all, sees_counts = reader in self.overseers, reader in self._treasurers
+        return [
+            task
+            for task in self.tasks
+            if (sees_all and not task.is_private)
+            or (sees_counts and task.item.source == COUNT)
+            or is_involved(task.item, reader)
+        ]
+
+    def divide(self, view: View, reader: Address) -> tuple[list[Task], list[Task]]:
+        """Divide the tasks that an officer may see into those that wait for them, and the others."""
+        mine, others, is_on_duty = list[Task](), list[Task](), not is_stopped(view, reader)
+        for task in self.select(reader):
+            (mine if is_on_duty and task.waits_for(reader) else others).append(task)
+        return mine, others
+
+
+def _make_task(at: StateAtTime, item: Item, carried_by: int) -> Task:
+    signed, retriers = _list_signed(item), set[Address]()
+    has_failed = (item.source == REQUEST and item.code not in _HELD_BACK) or item.standing.needs_retry
+    if has_failed or (item.source == PROGRAM and 0 < item.ready_at <= at.now):
+        request = REQUESTS.get(at.view, REQUESTS.key(item.standing.request))
+        retriers = {*signed, *([request.maker] if request else [])}
+    approvers = item.eligible if not carried_by or item.source == COUNT else ()
+    is_private = item.source == PROGRAM and not is_board_program(at.view, item.number)
+    return Task(item, signed, carried_by, frozenset(approvers), frozenset(retriers), is_private)
 
 
 def _list_signed(item: Item) -> tuple[Address, ...]:
@@ -125,7 +173,7 @@ def _list_signed(item: Item) -> tuple[Address, ...]:
     return (item.maker, *item.approvals) if item.source in (COUNT, RECOVERY) else item.approvals
 
 
-def list_approved(program: bytes) -> list[str]:
+def list_approved(program: Value) -> list[str]:
     """List the names of the items that a program approves."""
     names = []
     for call in filter(None, map(name_call, list_calls(program))):
@@ -164,6 +212,7 @@ def make_count(at: StateAtTime, hold: int) -> Value:
 
 def _list_counts(at: StateAtTime) -> Iterator[Item]:
     view = at.view
+    list_counters = cache(lambda asset: list_free(view, list_second_counters(view, asset), ()))
     for receipt in receipts.list_indexed(view, receipts.PENDING):
         row = receipts.get_receipt(view, receipt)
         parties = list_accounts(view, (receipt.teller, row.member))
@@ -173,7 +222,7 @@ def _list_counts(at: StateAtTime) -> Iterator[Item]:
             receipt.teller,
             encode_call(make_count(at, row.hold)),
             (),
-            list_free(view, list_second_counters(view, receipt.asset), parties),
+            tuple([one for one in list_counters(receipt.asset) if one not in parties]),
             1,
             (Stake(DutyKind.CASH_IN, (row.member,), receipt.asset, row.amount),),
             filed=at.begin_of(row.day),
@@ -185,7 +234,7 @@ def _list_recoveries(at: StateAtTime) -> Iterator[Item]:
     for key, row in recovery.RECOVERIES.scan(at.view):
         account = Address(key.removeprefix(recovery.RECOVERIES.prefix))
         if not row.confirmed:
-            directors = list_free(at.view, Officers(at.view).directors, (row.begun_by, account))
+            directors = list_free(at.view, at.signers.directors, (row.begun_by, account))
             yield Item(
                 RECOVERY,
                 row.job,
@@ -202,21 +251,21 @@ def _list_recoveries(at: StateAtTime) -> Iterator[Item]:
             )
 
 
-def _bring_up_to_date(at: StateAtTime, officers: Officers, item: Item) -> Item:
+def _bring_up_to_date(at: StateAtTime, item: Item) -> Item:
     """Say who can approve today, and how many must. A request records that only as of its last attempt."""
     if item.source == PROGRAM:
         eligible = () if item.ready_at else item.eligible
         return replace(item, eligible=eligible, missing=_count_missing_signers(at, item))
-    if item.source != REQUEST or officers.rules.imprest_limits:
+    if item.source != REQUEST or at.signers.rules.imprest_limits:
         return item
-    helpers = {
-        one
-        for need in list_needs(at.view, item.number)
-        if not need.is_signed or need.eligible  # An approval may also end a waiting period.
-        for one in (officers.list_voters(need.parties) if need.step == Step.BOARD else need.eligible)
-        if could_count(officers, need, one)
-    }
-    return replace(item, eligible=list_free(at.view, helpers, (item.maker, *item.approvals)))
+    if any(
+        call.name == "assets.hand_over" for call in filter(None, map(name_call, list_calls(item.program)))
+    ):
+        return item  # Only the teller who receives the cash counts, whatever the roles say.
+    # An approval may also end a waiting period.
+    needs = [need for need in item.standing.needs if not need.is_signed or need.eligible]
+    helpers = {one for need in needs for one in list_helpers(at.signers, need)}
+    return replace(item, eligible=tuple(sorted((helpers & at.on_duty) - {item.maker, *item.approvals})))
 
 
 def _count_missing_signers(at: StateAtTime, item: Item) -> int:
@@ -230,12 +279,12 @@ def _count_missing_signers(at: StateAtTime, item: Item) -> int:
     return 0 if item.ready_at else len(item.eligible) + 1
 
 
-def _list_actions(
-    at: StateAtTime, officers: Officers, item: Item, reader: Address, is_carried: bool
-) -> Iterator[str]:
+def list_actions(at: StateAtTime, task: Task, reader: Address) -> Iterator[str]:
+    """List what an officer may do with an item now."""
+    item, officers = task.item, at.signers
     if is_stopped(at.view, reader):
         return
-    if reader in item.eligible and (not is_carried or item.source == COUNT):
+    if reader in task.approvers:
         yield APPROVE
     if _may_reject(at.view, officers, item, reader):
         yield REJECT
@@ -245,11 +294,9 @@ def _list_actions(
     revocable = request.approvals if request else item.approvals if item.source == PROGRAM else ()
     if reader in revocable and reader != item.maker:
         yield WITHDRAW
-    has_failed = (item.source == REQUEST and item.code not in _HELD_BACK) or item.standing.needs_retry
-    is_ready = item.source == PROGRAM and 0 < item.ready_at <= at.now
-    if (has_failed or is_ready) and reader in (*_list_signed(item), request.maker if request else None):
+    if reader in task.retriers:
         yield RETRY
-    if item.source == COUNT and reader == item.maker and is_gated(at.registry) and not is_carried:
+    if item.source == COUNT and reader == item.maker and is_gated(at.registry) and not task.carried_by:
         yield ESCALATE
 
 

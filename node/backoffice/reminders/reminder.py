@@ -82,6 +82,14 @@ class StateAtTime:
         """Return who counts as an officer for internal control."""
         return Officers(self.view)
 
+    @cached_property
+    def on_duty(self) -> frozenset[Address]:
+        """Return the accounts from which `controls` takes an approval."""
+        officers = self.signers
+        accounts = [*officers.list_persons(), *officers.list_founders()]
+        accounts += [one.address for one in officers.founding]
+        return frozenset(one for one in accounts if not is_stopped(self.view, one))
+
     @property
     def today(self) -> int:
         """Return the day of the co-op's calendar."""
@@ -100,7 +108,8 @@ class StateAtTime:
 
     def list_holders(self, *roles: str) -> frozenset[Address]:
         """List who holds one of some roles and is not stopped."""
-        return frozenset(holder for holder, held in self.officers.items() if set(roles) & set(held))
+        wanted = set(roles)
+        return frozenset(holder for holder, held in self.officers.items() if not wanted.isdisjoint(held))
 
     def list_signers(self, policy: policies.Policy) -> frozenset[Address]:
         """List the accounts that sign under a key policy. A marked account does not stand for its key."""

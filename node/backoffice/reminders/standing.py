@@ -7,6 +7,7 @@ then, a review, an appointment or new rules may have changed them. So the gate i
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, replace
+from functools import partial
 
 from node.backoffice.reminders.reminder import StateAtTime
 from protocol import codec
@@ -18,7 +19,15 @@ from protocol.contracts.controls.errors import ControlsError
 from protocol.contracts.controls.gate import Attempt
 from protocol.contracts.controls.officers import Officers
 from protocol.contracts.controls.persons import drop_repeated_persons
-from protocol.contracts.controls.records import ID, REQUESTS, VOTES_AGAINST, Need, Request, Source
+from protocol.contracts.controls.records import (
+    APPROVALS_MAX,
+    ID,
+    REQUESTS,
+    VOTES_AGAINST,
+    Need,
+    Request,
+    Source,
+)
 from protocol.contracts.controls.requests import could_count, list_needs, run_attempt
 from protocol.contracts.controls.roles import SECOND_OFFICERS
 from protocol.contracts.controls.treasury_items import TreasuryItem, describe_item, find_item
@@ -127,16 +136,32 @@ def rehearse_request(at: StateAtTime, number: int, row: Request) -> tuple[Outcom
         return _contain(at.view, run), needs
 
 
-def _summarise(
-    view: View, officers: Officers, needs: Sequence[Need], given: tuple[Address, ...], request: int
-) -> Standing:
+def list_helpers(officers: Officers, need: Need) -> list[Address]:
+    """List whom the roles allow to approve a call, however many they are. It may include stopped officers."""
+    if need.step == Step.BOARD:
+        return officers.list_voters(need.parties)
+    roles = need.checkers
+    if officers.rules.imprest_limits:
+        roles = get_duty(officers.rules, need.duty).list_roles(roles)
+    holders = dict.fromkeys(officers.list_checkers(roles))
+    others = [one for one in need.eligible if one not in holders and could_count(officers, need, one)]
+    return [one for one in (*holders, *others) if one not in need.parties]
+
+
+def _list_asked(officers: Officers, need: Need) -> Sequence[Address]:
+    """List who can supply what a call lacks. A need has room for only the first `APPROVALS_MAX` of them."""
+    return need.eligible if len(need.eligible) < APPROVALS_MAX else list_helpers(officers, need)
+
+
+def _summarise(at: StateAtTime, needs: Sequence[Need], given: tuple[Address, ...], request: int) -> Standing:
+    view, officers = at.view, at.signers
     counted = [one for one in given if not needs or any(one not in need.parties for need in needs)]
     signed = tuple(drop_repeated_persons(view, [one for one in counted if not is_stopped(view, one)]))
-    asked = dict.fromkeys([one for need in needs for one in need.eligible if one not in given])
+    asked = dict.fromkeys([one for need in needs for one in _list_asked(officers, need) if one not in given])
     of_three = [need for need in needs if need.missing and need.step == Step.THREE]
     return Standing(
         signed,
-        tuple([one for one in asked if not is_stopped(view, one)]),
+        tuple([one for one in asked if one in at.on_duty or not is_stopped(view, one)]),
         max([need.missing for need in needs], default=0),
         tuple(needs),
         request,
@@ -170,11 +195,15 @@ def _judge_request(at: StateAtTime, number: int, row: Request) -> Standing:
     view, officers, given = at.view, at.signers, (row.maker, *row.approvals)
     recorded = list_needs(view, number)
     if not officers.rules.imprest_limits:
-        return replace(_summarise(view, officers, recorded, given, number), signed=given)
+        return replace(_summarise(at, recorded, given, number), signed=given)
     outcome, needs = rehearse_request(at, number, row)
-    found = _summarise(view, officers, needs if outcome.code == Code.OK else recorded, given, number)
-    # `controls.approve` admits an approver by the recorded needs.
-    admitted = [one for one in found.eligible if any(could_count(officers, need, one) for need in recorded)]
+    found = _summarise(at, needs if outcome.code == Code.OK else recorded, given, number)
+    # `controls.approve` admits an approver by the recorded needs. Most are settled by their roles at once.
+    helpers = {one for need in recorded for one in list_helpers(officers, need)}
+    accepts = partial(could_count, officers)
+    admitted = [
+        one for one in found.eligible if one in helpers or any(map(partial(accepts, signer=one), recorded))
+    ]
     return replace(
         found,
         eligible=tuple(admitted),
@@ -224,7 +253,7 @@ def _judge_spending(at: StateAtTime, item: TreasuryItem) -> Standing:
     attempt, sole = Attempt(signers, 0, is_for_board=False), officers.state.sole
     outcome = rehearse_spending(at, item, attempt)
     given = tuple(dict.fromkeys((*act.signed, *signers)))
-    found = _summarise(view, officers, attempt.needs, given, number if signers else 0)
+    found = _summarise(at, attempt.needs, given, number if signers else 0)
     if outcome.code == ControlsError.FOR_MEMBERS or _debits_equity(row):
         return replace(found, missing=1, is_for_members=True)
     if not signers and sole is not None and officers.is_waived(sole, (*SECOND_OFFICERS, *act.checkers)):

@@ -5,11 +5,11 @@ from typing import Annotated, Any, Final
 
 import msgspec
 
-from node.backoffice.controls.queue import Item, Stake, find_named, list_items, select_items
+from node.backoffice.controls.queue import Item, Stake, find_named, select_items
 from node.backoffice.reminders.standing import Standing
 from node.client.json_values import parse_network_address, to_hex
 from node.gateway.dispatch import Method, NoParams
-from node.gateway.methods.due import open_moment
+from node.gateway.methods.due import open_findings, read_findings
 from node.gateway.methods.officers import AssetParams
 from node.gateway.methods.param_types import AddressParam, Params
 from node.gateway.permissions.common import MEMBERS_AND_OFFICERS, OWN_ADDRESS
@@ -137,8 +137,9 @@ async def get_limits(call: Call, params: AssetParams) -> OfficerLimits:
 async def list_approvals(call: Call, params: QueueParams) -> ApprovalPage:
     """List what waits for approval, as far as an account may see it."""
     reader = parse_network_address(params.address, call.facts.hrp)
-    with open_moment(call) as at:
-        items = select_items(at.view, list_items(at, call.service.waiting.list_applications(at.view)), reader)
+    findings = await read_findings(call)
+    with open_findings(call, findings) as at:
+        items = select_items(at.view, findings.worklist.queue, reader)
         named = find_named(at.view, items, params.item or "")
     if params.item is not None:
         found = [] if named is None else [named]

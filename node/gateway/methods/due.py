@@ -8,6 +8,7 @@ from typing import Annotated, Any, Final
 
 import msgspec
 
+from node.backoffice.controls.worklist import Worklist
 from node.backoffice.reminders.account import Owner, get_key_version, list_own, list_owners
 from node.backoffice.reminders.estates import list_estates
 from node.backoffice.reminders.officers import list_limits, list_shared, select_shared
@@ -26,21 +27,21 @@ from node.gateway.dispatch import Method
 from node.gateway.methods.param_types import AddressParam, HeightParam, Params
 from node.gateway.methods.tills import list_uncounted
 from node.gateway.next_block import make_block
+from node.gateway.pending_items import Findings, list_applicants, list_applications
 from node.gateway.permissions.common import OWN_ADDRESS, WHOLE_LEDGER
 from node.gateway.schemas import Form
 from node.gateway.seizure_notices import list_seizures
 from node.gateway.service import Call
-from node.gateway.trail_reading import list_declined, read_trail
+from node.gateway.trail_reading import list_declined
 from node.wallet.subscription import DebitLimit, LanguageName
 from protocol import crypto
 from protocol.contracts.assets.records import get_asset
 from protocol.contracts.auth import holds_role
-from protocol.contracts.controls_rules import ControlsRules
 from protocol.contracts.directory.records import COUNTER
 from protocol.contracts.members.records import BOARD, find_by_account
 from protocol.contracts.registry.upgrades import get_versions
 from protocol.contracts.restrictions import has_unconfirmed_keys
-from protocol.types import Address
+from protocol.types import Address, Height
 from protocol.vm.view import View
 
 _SHARED_SECONDS: Final = 10
@@ -122,14 +123,12 @@ async def get_due(call: Call, params: DueParams) -> DueList:
     with call.view() as view:
         is_on_board = holds_role(view, parse_network_address(params.address, call.facts.hrp), BOARD)
     watches = await _find_watches(call) if is_on_board else {}
-    await _read_declines(call)
     return _make_list(call, await _find_missing(call), watches, params, call.language)
 
 
 async def list_due(call: Call, params: ReadersParams) -> list[Any]:
     """List what is due for each of some accounts."""
     missing, watches = await _find_missing(call), await _find_watches(call)
-    await _read_declines(call)
     return await call.work.collect(
         _make_list(call, missing, watches, one, one.language) for one in params.readers
     )
@@ -139,7 +138,6 @@ async def get_changes(call: Call, params: ChangesParams) -> DueChanges:
     """Say whose lists are worth asking for. Cost: the changes of the new blocks, and what is open."""
     (accounts, moved), missing = await _list_changed(call, params.after), await _find_missing(call)
     watches = await _find_watches(call)
-    await _read_declines(call)
     few: dict[Address, list[Reminder]] = {}
     with open_moment(call) as at:
         shared = [*_get_shared(call, at, missing), *list_limits(at, watches)]
@@ -152,13 +150,6 @@ async def get_changes(call: Call, params: ChangesParams) -> DueChanges:
         counter = COUNTER.get(view, COUNTER.key()) if call.service.directory.find_vault(view) else None
     revision, block_time = counter.revision if counter else 0, call.time_ms_of(call.height) // 1_000
     return DueChanges(call.height, at.now, accounts, stamps, many, revision, moved, block_time)
-
-
-async def _read_declines(call: Call) -> None:
-    with call.view() as view:
-        can_decline = ControlsRules.after(view).declining
-    if can_decline:
-        await read_trail(call)
 
 
 async def _list_changed(call: Call, after: int) -> tuple[list[str] | None, list[str]]:
@@ -203,13 +194,45 @@ async def _find_watches(call: Call) -> dict[int, Watch]:
 @contextmanager
 def open_moment(call: Call) -> Iterator[StateAtTime]:
     """Open the newest state, whatever the height of the body: the waiting room only goes forward."""
-    room, height = call.service.waiting, call.store.head().height
     with call.store.view() as state:
         at = make_moment(call, View(state))
-        read_at = (height, at.now // _SHARED_SECONDS)
-        if room.standings_read_at != read_at:
-            room.standings, room.standings_read_at = {}, read_at
-        yield replace(at, standings=room.standings) if call.store.head().height == height else at
+        yield replace(at, standings=_share_findings(call, state.height, at.now).standings)
+
+
+def _share_findings(call: Call, height: int, now: int) -> Findings:
+    room, read_at = call.service.waiting, (height, now // _SHARED_SECONDS)
+    if room.findings is None or room.findings.read_at != read_at:
+        room.findings = Findings(read_at, Worklist(height))
+    return room.findings
+
+
+async def read_findings(call: Call) -> Findings:
+    """Return the findings of the newest state with a complete worklist, which all who wait for it compute."""
+    findings = _share_findings(call, call.store.head().height, call.now())
+    worklist = findings.worklist
+    while worklist.tasks is None:
+        with open_findings(call, findings) as at:
+            worklist.step(at, partial(list_applications, call.store))
+        await call.work.turn()
+    return findings
+
+
+@contextmanager
+def open_findings(call: Call, findings: Findings) -> Iterator[StateAtTime]:
+    """Open the state to which some findings belong, although newer blocks may have come since.
+
+    All callers share its view, so a test run must take its changes back.
+    """
+    with call.state(Height(findings.worklist.height)) as state:
+        findings.state.reader = state
+        try:
+            if findings.moment is None:
+                findings.moment = replace(
+                    make_moment(call, View(findings.state)), standings=findings.standings
+                )
+            yield findings.moment
+        finally:
+            del findings.state.reader
 
 
 def make_moment(call: Call, view: View) -> StateAtTime:
@@ -234,13 +257,15 @@ def make_moment(call: Call, view: View) -> StateAtTime:
 
 def _get_shared(call: Call, at: StateAtTime, missing: tuple[str, ...]) -> list[SharedReminder]:
     room = call.service.waiting
-    read_at = (call.store.head().height, at.now // _SHARED_SECONDS, missing, call.service.trail.place)
+    read_at = (call.store.head().height, at.now // _SHARED_SECONDS, missing)
     if room.shared_read_at != read_at:
-        room.shared = list_shared(at, room.list_applications(at.view), missing, room.list_applicants(at.view))
+        room.shared = list_shared(
+            at, list_applications(call.store, at.view), missing, list_applicants(call.store, at.view)
+        )
         room.shared += list_uncounted(call, at)
         room.shared += list_estates(at)
         room.shared += list_pauses(at, call.service.connector_reports)
-        room.shared += list_declined(call.service.trail, at)
+        room.shared += list_declined(call, at)
         room.shared_read_at = read_at
     return room.shared
 

@@ -254,15 +254,10 @@ async def list_loans(call: Call, params: LoansParams) -> LoanPage:
 
 async def list_closed(call: Call, params: ClosedLoansParams) -> LoanPage:
     """List the loans that a member has repaid, newest first."""
-    index, is_current = call.service.waiting.loans_by_member, False
-    while not is_current:
-        with call.store.view() as state:
-            is_current = index.catch_up(View(state))
-        await call.work.turn()
     with _open(call, None) as (view, height, today):
         numbers = [
             number
-            for number in reversed(index.numbers.get(call.member_of(view, params.address), []))
+            for number in reversed(call.store.index.list_loans(call.member_of(view, params.address)))
             if (params.before is None or number < params.before)
             and (loan := LOANS.get(view, LOANS.key(number)))
             and loan.status in (LoanStatus.CLOSED, LoanStatus.RECOVERED)

@@ -13,6 +13,7 @@ from node.backoffice.reminders.officers import may_decide
 from node.backoffice.reminders.standing import judge_spending
 from node.client.json_values import parse_network_address, record_json, to_hex
 from node.common.rpc_errors import RpcFailure
+from node.gateway import pending_items
 from node.gateway.dispatch import Method
 from node.gateway.method_access import ANY_OFFICE, Access
 from node.gateway.methods.contracts import read_query
@@ -272,7 +273,7 @@ async def get_work(call: Call, params: WorkParams) -> Work:
 
         if auth.REGISTRAR in roles or BOARD in roles:
             work.applicants = take_page(list_applicants(call, view))
-            work.applicant_count = len(call.service.waiting.list_applicants(view))
+            work.applicant_count = len(pending_items.list_applicants(call.store, view))
         if BOARD in roles:
             work.recoveries = take_page(_list_recoveries(call, view))
         if roles:
@@ -397,14 +398,14 @@ def _list_expiring(call: Call, view: View, asset: int) -> Iterator[Cash]:
 
 def list_applicants(call: Call, view: View) -> Iterator[Applicant]:
     """Newest first: who stands at the desk has just applied."""
-    for number in reversed(call.service.waiting.list_applicants(view)):
+    for number in reversed(pending_items.list_applicants(call.store, view)):
         who = get_member(view, number)
         yield Applicant.of(who, member=number, address=call.name(who.account))
 
 
 def _list_applications(call: Call, view: View, officer: Address, asset: int) -> Iterator[Application]:
     today = compute_day(call.now(), call.facts.genesis.utc_offset_seconds)
-    for number in call.service.waiting.list_applications(view):
+    for number in pending_items.list_applications(call.store, view):
         loan = get_loan(view, number)
         product, borrower = get_product(view, loan.product), get_member(view, loan.member)
         if product.asset == asset and may_decide(view, officer, loan):

@@ -266,7 +266,8 @@ class _Decision:
             others = [
                 checker
                 for checker in self._list_checkers(step)
-                if checker not in (*parties, *self.signers) and self._list_sums_with_room(step, (checker,))
+                if checker not in (*parties, *self.signers)
+                and self.sums.has_own_room(step, self.sums.read_own(checker))
             ]
             missing = step - len(self._list_sums_with_room(step, self.signers))
             if missing <= 1 and self._lacks_elected(step, self.signers):

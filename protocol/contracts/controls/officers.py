@@ -128,7 +128,8 @@ class Officers:
 
     def list_holders(self, *roles: str) -> list[Address]:
         """List who holds at least one of some roles."""
-        return [account for account, held in self.roles.items() if any(role in roles for role in held)]
+        holders = [account for account, held in self.roles.items() for role in held if role in roles]
+        return list(dict.fromkeys(holders))
 
     def list_persons(self, *, in_resolution: bool = False) -> list[Address]:
         """List everybody who can count as a second person. In a resolution, the manager cannot."""

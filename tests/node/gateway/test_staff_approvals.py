@@ -2,7 +2,6 @@
 
 import pytest
 
-from node.backoffice.controls import trail
 from node.client.directory_calls import read_calls
 from node.client.json_values import from_hex
 from node.common.failure import Failure, slug_of
@@ -160,10 +159,6 @@ def test_a_decided_item_says_who_decided_it_and_when(town, monkeypatch):
     assert show(town, "treasurer3", "journal-99")["found"] is None
     monkeypatch.setattr(approvals, "PAGE_ITEMS", 1)
     assert ask(town, "supervisor", "staff_listApprovals", tab="history", skip=1)["items"] == history[1:2]
-    monkeypatch.setattr(trail, "TRAIL_ITEMS_MAX", 2)
-    monkeypatch.setattr(trail, "TRAIL_TXS_MAX", 50)
-    town.gateway.service.trail = trail.Trail()
-    assert ask(town, "supervisor", "staff_listApprovals", tab="history")["total"] == 2
 
 
 def test_p14_a_journal_entry_is_due_for_the_other_treasurers(town):

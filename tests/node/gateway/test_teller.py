@@ -8,7 +8,6 @@ import pytest
 from node.client.json_values import to_hex
 from node.common.rpc_errors import RpcFailure
 from node.devtools.localnet.demo_genesis import demo_address, demo_key
-from node.gateway import pending_items
 from node.gateway.methods.claims import CLAIM_BYTES_MAX, OFFICERS_MAX
 from node.gateway.methods.officers import AUDITED_TXS_MAX, TASKS_MAX
 from node.gateway.pending_items import CLAIMS_MAX, NEWCOMERS_MAX, Offer, PendingItems
@@ -159,11 +158,8 @@ def test_newcomers_push_out_newcomers_alone():
     assert list(room.offers) == [*range(CLAIMS_MAX), *range(1_001, 1_001 + NEWCOMERS_MAX)]
 
 
-@pytest.mark.parametrize(("limit", "first"), [(51, [51]), (50, [])])
-def test_applicants_are_found_a_stretch_at_a_time(hall, monkeypatch, limit, first):
-    monkeypatch.setattr(pending_items, "NEW_RECORDS_MAX", limit)
-    found = [[one["member"] for one in as_officer(hall, "ren", "desk_getWork")["applicants"]] for _ in "12"]
-    assert found == [first, [51]]
+def test_the_first_answer_has_the_applicant_of_the_first_state(hall):
+    assert [one["member"] for one in as_officer(hall, "ren", "desk_getWork")["applicants"]] == [51]
 
 
 def test_each_office_sees_what_waits_for_it_and_no_more(hall):

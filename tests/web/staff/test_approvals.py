@@ -93,6 +93,10 @@ def test_p14_a_payment_shows_its_invoice_and_a_journal_entry_says_who_was_faster
     treasurer.click("History")
     treasurer.see(f"Payment {payment}", f"Journal entry {first}")
     inspect(treasurer, "approvals-history")
+    set_value(treasurer, "until", "2020-01-01")
+    treasurer.see("There is nothing to show.")
+    set_value(treasurer, "until", "2099-01-01")
+    treasurer.see(f"Payment {payment}", f"Journal entry {first}")
 
 
 def test_p13_a_director_follows_a_link_to_old_and_new_values_on_a_phone_and_a_failing_resolution_says_so(

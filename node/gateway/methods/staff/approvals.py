@@ -1,8 +1,10 @@
 """RPC methods of the screen Approvals: an officer's worklist, one item with its test run, and the history."""
 
-from collections.abc import Iterator
+from bisect import bisect_left
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
-from typing import Annotated, Any, Final, Literal
+from functools import partial
+from typing import Annotated, Any, Final, Literal, TypeVar
 
 import msgspec
 
@@ -17,12 +19,19 @@ from node.backoffice.controls.queue import (
     SOURCE_NUMBERS,
     Item,
     encode_spending,
-    is_overseer,
     read_application,
 )
 from node.backoffice.controls.rehearsal import preview_filing, rehearse
-from node.backoffice.controls.trail import Record, Trail
-from node.backoffice.controls.worklist import Task, is_board_program, is_resolution, list_approved, list_tasks
+from node.backoffice.controls.trail import Record
+from node.backoffice.controls.trail_search import TrailSearch
+from node.backoffice.controls.worklist import (
+    Task,
+    Worklist,
+    is_board_program,
+    is_resolution,
+    list_actions,
+    list_approved,
+)
 from node.backoffice.directory.reading import find_document
 from node.backoffice.reminders.reminder import StateAtTime
 from node.client.exports.class_names import name_class
@@ -39,21 +48,20 @@ from node.gateway.methods.approvals import (
     write_stake,
     write_standing,
 )
-from node.gateway.methods.due import open_moment
+from node.gateway.methods.due import open_findings, open_moment, read_findings
 from node.gateway.methods.members import FailureParams, explain_failure
 from node.gateway.methods.param_types import AddressParam, Params
 from node.gateway.moved_dates import MovedDates, write_moved
 from node.gateway.next_block import make_block
+from node.gateway.pending_items import Findings
 from node.gateway.permissions.common import DOCUMENT_READERS
 from node.gateway.permissions.office_reads import is_open_to, log_reading
-from node.gateway.permissions.offices import MANAGER
 from node.gateway.redaction import Parties
 from node.gateway.schemas import Form, read_words
 from node.gateway.service import Call
-from node.gateway.trail_reading import read_trail
+from node.gateway.trail_reading import open_trail
 from protocol.chain.receipt import Receipt
 from protocol.codec import Value
-from protocol.contracts.controls.officers import Officers
 from protocol.contracts.controls.treasury_items import TreasuryItem
 from protocol.contracts.controls_rules import ControlsRules
 from protocol.contracts.directory.entries import Named
@@ -63,13 +71,15 @@ from protocol.contracts.members.records import MEMBER, find_by_account
 from protocol.contracts.treasury.bookings import get_booking
 from protocol.errors import Code
 from protocol.params import TX_BYTES_MAX
-from protocol.types import Address, Gas, TxId
+from protocol.types import Address, Gas, Height, TxId
 from protocol.vm.execute import Outcome
 from protocol.vm.kinds import HASH
 from protocol.vm.view import View
 
 PAGE_ITEMS: Final = 50
+PURPOSES_KEPT: Final = 1_000
 _BOOKING_CALLS: Final = ("treasury.book", "treasury.book_dated")
+_Row = TypeVar("_Row")
 
 
 class WorklistParams(Params):
@@ -79,10 +89,11 @@ class WorklistParams(Params):
 
 
 class WorklistPageParams(WorklistParams):
-    """An officer, one of their three lists, and how many of its items to skip."""
+    """An officer, one of their three lists, how many of its items to skip, and where the history ends."""
 
     tab: Literal["mine", "others", "history"] = "mine"
     skip: Annotated[int, msgspec.Meta(ge=0, lt=1 << 31)] = 0
+    before: Annotated[int, msgspec.Meta(ge=0, lt=1 << 40)] | None = None
 
 
 class WorkItemParams(WorklistParams):
@@ -176,12 +187,16 @@ class WorkItem(Form):
 class WorkPage(Form):
     """A page of a list that has `total` items, and the numbers of items that wait for the reader and for
     others.
+
+    With `before`, the history is counted only as far as the first item after the page. `isComplete` is false
+    for the history of a node that began from a snapshot, and so lacks the earlier decisions.
     """
 
     mine: int
     others: int
     total: int
     items: list[WorkItem]
+    is_complete: bool = True
 
 
 class WorkDocument(Form):
@@ -211,40 +226,90 @@ class WorkDetail(Form):
 async def count_approvals(call: Call, params: WorklistParams) -> WorkCount:
     """Count the items that wait for an officer."""
     reader = parse_network_address(params.officer, call.facts.hrp)
-    with open_moment(call) as at:
-        return WorkCount(sum(task.is_mine for task in list_worklist(call, at, reader)))
+    findings = await read_findings(call)
+    with call.view() as view:
+        return WorkCount(len(findings.worklist.divide(view, reader)[0]))
 
 
 async def list_page(call: Call, params: WorklistPageParams) -> WorkPage:
     """List what waits for an officer, what waits for others, or what was decided, newest first."""
-    reader, trail = parse_network_address(params.officer, call.facts.hrp), await read_trail(call)
-    page = slice(params.skip, params.skip + PAGE_ITEMS)
-    with open_moment(call) as at:
-        tasks = list_worklist(call, at, reader)
-        mine, others = [one for one in tasks if one.is_mine], [one for one in tasks if not one.is_mine]
-        if params.tab == "history":
-            decided = _list_decided(at.view, trail, reader)
-            total, items = len(decided), [_write_record(call, at, *one) for one in decided[page]]
-        else:
-            chosen = mine if params.tab == "mine" else others
-            total, items = len(chosen), [_write_task(call, at.view, trail, one) for one in chosen[page]]
-    return WorkPage(len(mine), len(others), total, items)
+    reader, findings = parse_network_address(params.officer, call.facts.hrp), await read_findings(call)
+    with call.view() as view:
+        mine, others = findings.worklist.divide(view, reader)
+    if params.tab == "history":
+        total, records = await _read_history(call, findings, reader, params)
+        newest = await read_findings(call)  # A long count may outlast the states that are kept.
+        items = await _write_in_turns(call, newest, records, partial(_write_record, call))
+        return WorkPage(len(mine), len(others), total, items, not call.store.base())
+    chosen = mine if params.tab == "mine" else others
+    page = chosen[params.skip : params.skip + PAGE_ITEMS]
+    items = await _write_in_turns(call, findings, page, partial(_write_task, call, findings, reader))
+    return WorkPage(len(mine), len(others), len(chosen), items)
+
+
+async def _write_in_turns(
+    call: Call, findings: Findings, rows: Sequence[_Row], write: Callable[[StateAtTime, _Row], WorkItem]
+) -> list[WorkItem]:
+    items: list[WorkItem] = []
+    for row in rows:
+        with open_findings(call, findings) as at:
+            items.append(write(at, row))
+        await call.work.turn()
+    return items
+
+
+async def _read_history(
+    call: Call, findings: Findings, reader: Address, params: WorklistPageParams
+) -> tuple[int, list[Record]]:
+    """Count the decisions that an officer may see, and return a page of them."""
+    total, page = 0, []
+    for record in _walk_decided(call, findings, reader, params.before):
+        total += record is not None
+        if record and params.skip < total <= params.skip + PAGE_ITEMS:
+            page.append(record)
+        elif total > params.skip + PAGE_ITEMS and params.before is not None:
+            break
+        await call.work.turn()
+    return total, sorted(page, key=lambda one: -one.decision.time if one.decision else 0)
+
+
+def _walk_decided(
+    call: Call, findings: Findings, reader: Address, before: int | None = None
+) -> Iterator[Record | None]:
+    """Walk an officer's history back from a time, and yield None wherever else the caller may pause."""
+    worklist = findings.worklist
+    heights, sees_all = range(call.store.base() + 1, worklist.height + 1), reader in worklist.overseers
+    if before is not None:
+        heights = heights[: bisect_left(heights, before, key=lambda at: call.time_ms_of(Height(at)) // 1_000)]
+    with open_findings(call, findings) as at:
+        has_one_queue = ControlsRules.after(at.view).one_queue
+    for record in open_trail(call, worklist.height).walk_decided(heights.stop, None if sees_all else reader):
+        is_shown = False
+        if record and record.decision and (record.serves is None or not has_one_queue):
+            with call.store.view() as state:
+                is_shown = record.involves(reader) or (sees_all and not _is_private(View(state), record))
+            is_shown &= before is None or record.decision.time < before
+        yield record if is_shown else None
 
 
 async def get_item(call: Call, params: WorkItemParams) -> WorkDetail:
     """Show an item with its test run, or say who has decided it."""
-    reader, trail = parse_network_address(params.officer, call.facts.hrp), await read_trail(call)
-    with open_moment(call) as at:
-        view, tasks = at.view, {one.item.name: one for one in list_worklist(call, at, reader)}
-        name, asked = params.item, trail.records.get(params.item)
-        if asked is not None and asked.serves and at.signers.rules.one_queue:
-            name = asked.serves
+    reader, findings = parse_network_address(params.officer, call.facts.hrp), await read_findings(call)
+    worklist, trail = findings.worklist, open_trail(call, findings.worklist.height)
+    with open_findings(call, findings) as at:
+        view, tasks = at.view, {one.item.name: one for one in worklist.select(reader)}
+        name, record = params.item, trail.find(params.item)
+        if record is not None and record.serves and at.signers.rules.one_queue:
+            name, record = record.serves, trail.find(record.serves)
         if (task := tasks.get(name)) is None:
-            detail, outcome = WorkDetail(_find_decided(call, at, trail, name, reader)), None
+            detail, outcome = WorkDetail(_find_decided(call, at, worklist, record, reader)), None
         else:
-            outcome = rehearse(at, make_block(call, at), task.item, reader)
-            carries = [_write_task(call, view, trail, one) for one in _list_carried(call, at, task.item)]
-            detail = WorkDetail(_write_task(call, view, trail, task), outcome is not None, carries=carries)
+            outcome, maker = rehearse(at, make_block(call, at), task.item, reader), task.item.maker
+            carries = [
+                _write_task(call, findings, maker, at, one) for one in _list_carried(worklist, task.item)
+            ]
+            found = _write_task(call, findings, reader, at, task)
+            detail = WorkDetail(found, outcome is not None, carries=carries)
         shown = [one for one in (detail.found, *detail.carries) if one is not None and one.program != "0x"]
         filed = [entry for one in shown for entry in _list_filed(call, view, trail, one)]
         detail.documents = _read_documents(call, filed)
@@ -275,15 +340,15 @@ async def preview_value_dates(call: Call, params: FilingParams) -> MovedDates:
         return write_moved(call, at.view, moved)
 
 
-def _list_carried(call: Call, at: StateAtTime, item: Item) -> list[Task]:
+def _list_carried(worklist: Worklist, item: Item) -> list[Task]:
     """List the items whose approval a request holds. Its maker sees them, and so do its approvers."""
     names = list_approved(item.program) if item.source == REQUEST else []
-    return [one for one in list_worklist(call, at, item.maker) if one.item.name in names] if names else []
+    return [one for one in worklist.select(item.maker) if one.item.name in names] if names else []
 
 
-def _list_filed(call: Call, view: View, trail: Trail, item: WorkItem) -> list[Named]:
+def _list_filed(call: Call, view: View, trail: TrailSearch, item: WorkItem) -> list[Named]:
     """List the notes and attachments that an item's calls name, or that were put on file together with it."""
-    digests = list(trail.records[item.item].documents) if item.item in trail.records else []
+    digests = list(record.documents) if (record := trail.find(item.item)) else []
     digests += _walk_digests(list_calls(from_hex(item.program)))
     if item.source == LOAN:
         digests += [row.reason for _, row in REASONS.scan(view, item.number)]
@@ -321,26 +386,26 @@ async def _explain(call: Call, item: Item, outcome: Outcome | None) -> dict[str,
     return await explain_failure(call, FailureParams(to_hex(receipt.encode()), asset))
 
 
-def list_worklist(call: Call, at: StateAtTime, reader: Address) -> list[Task]:
-    """List what waits, as an officer sees it."""
-    return list_tasks(at, call.service.waiting.list_applications(at.view), reader, _sees_all(at.view, reader))
-
-
-async def list_work_parties(call: Call, reader: Address) -> set[Address]:
-    """List everybody who appears in an officer's worklist or its history."""
-    trail, found = await read_trail(call), set[Address | None]()
-    with open_moment(call) as at:
-        parties, items = Parties(call, at.view), [task.item for task in list_worklist(call, at, reader)]
-        items += [task.item for item in items for task in _list_carried(call, at, item)]
+async def drop_work_parties(call: Call, reader: Address, accounts: set[Address]) -> set[Address]:
+    """Return those of some accounts that appear neither in an officer's worklist nor in its history."""
+    findings, left = await read_findings(call), set(accounts)
+    with open_findings(call, findings) as at:
+        parties, items = Parties(call, at.view), [task.item for task in findings.worklist.select(reader)]
+        items += [task.item for item in items for task in _list_carried(findings.worklist, item)]
         for item in items:
-            found.update(
+            left.difference_update(
                 item.approvals, item.eligible, dict(item.standing.against), _walk_parties(parties, item)
             )
-            found.update(*[parties.of_value(MEMBER, one) for one in list_admitted(call, item, reader)])
-        for _, record in _list_decided(at.view, trail, reader):
-            found.update(record.signed, record.against, _walk_parties(parties, _add_filing(at, record)))
-            found.add(record.decision.by if record.decision else None)
-    return set(filter(None, found))
+            left.difference_update(*[parties.of_value(MEMBER, n) for n in list_admitted(call, item, reader)])
+    for record in _walk_decided(call, findings, reader):
+        if not left:
+            break
+        if record and record.decision:
+            with open_moment(call) as at:
+                named = _walk_parties(Parties(call, at.view), _add_filing(at, record))
+                left.difference_update(record.signed, record.against, named, [record.decision.by])
+        await call.work.turn()
+    return left
 
 
 def _walk_parties(parties: Parties, item: Item | Record) -> Iterator[Address | None]:
@@ -351,37 +416,23 @@ def _walk_parties(parties: Parties, item: Item | Record) -> Iterator[Address | N
             yield from parties.of_value(field.kind, unwrap(made.arguments[field.name]))
 
 
-def _sees_all(view: View, reader: Address) -> bool:
-    officers = Officers(view)
-    return is_overseer(officers, reader) or reader in officers.list_holders(MANAGER)
-
-
 def _is_private(view: View, record: Record) -> bool:
     return record.source == PROGRAM and not is_board_program(view, record.number)
 
 
-def _list_decided(view: View, trail: Trail, reader: Address) -> list[tuple[str, Record]]:
-    sees_all, has_one_queue = _sees_all(view, reader), ControlsRules.after(view).one_queue
-    decided = [
-        (record.decision.time, name, record)
-        for name, record in trail.records.items()
-        if record.serves is None or not has_one_queue
-        if record.decision and (record.involves(reader) or (sees_all and not _is_private(view, record)))
-    ]
-    return [(name, record) for _, name, record in sorted(decided, key=lambda one: one[0])[::-1]]
-
-
-def _find_decided(call: Call, at: StateAtTime, trail: Trail, name: str, reader: Address) -> WorkItem | None:
+def _find_decided(
+    call: Call, at: StateAtTime, worklist: Worklist, record: Record | None, reader: Address
+) -> WorkItem | None:
     """Tell any officer who has decided an item, since they may have been asked; but not what it was."""
-    view, record = at.view, trail.records.get(name)
+    view = at.view
     if (
         record is None
         or record.decision is None
         or (_is_private(view, record) and not record.involves(reader))
     ):
         return None
-    found = _write_record(call, at, name, record)
-    is_shown = record.involves(reader) or _sees_all(view, reader)
+    found = _write_record(call, at, record)
+    is_shown = record.involves(reader) or reader in worklist.overseers
     return (
         found
         if is_shown
@@ -407,9 +458,12 @@ def _find_purpose(call: Call, view: View, record: Record, program: bytes) -> str
         return None
     if not _may_read(call, entry, record.maker):
         return None
-    if record.purpose is None and (body := find_description(call, entry.commitment)):
-        record.purpose = body.text or body.topic
-    return record.purpose or None
+    purposes = call.service.purposes
+    if entry.commitment not in purposes and (body := find_description(call, entry.commitment)):
+        purposes[entry.commitment] = body.text or body.topic
+        if len(purposes) > PURPOSES_KEPT:
+            purposes.popitem(last=False)
+    return purposes.get(entry.commitment) or None
 
 
 def _name_accounts(call: Call, program: bytes) -> dict[int, str]:
@@ -442,12 +496,12 @@ def _add_filing(at: StateAtTime, record: Record) -> Record:
     return record
 
 
-def _write_record(call: Call, at: StateAtTime, name: str, record: Record) -> WorkItem:
+def _write_record(call: Call, at: StateAtTime, record: Record) -> WorkItem:
     assert record.decision is not None, "only decided records are shown"
     view, (outcome, by, time) = at.view, record.decision
     record = _add_filing(at, record)
     return WorkItem(
-        name,
+        record.name,
         record.source,
         record.number,
         None if record.maker is None else call.name(record.maker),
@@ -465,9 +519,13 @@ def _write_record(call: Call, at: StateAtTime, name: str, record: Record) -> Wor
     )
 
 
-def _write_task(call: Call, view: View, trail: Trail, task: Task) -> WorkItem:
-    item = task.item
-    record = trail.records.get(item.name) or Record(item.source, item.number)
+def _write_task(call: Call, findings: Findings, reader: Address, at: StateAtTime, task: Task) -> WorkItem:
+    view, item = at.view, task.item
+    if (record := findings.records.get(item.name)) is None:
+        record = open_trail(call, findings.worklist.height).find(item.name) or Record(
+            item.source, item.number
+        )
+        findings.records[item.name] = record
     return WorkItem.of(
         item,
         item=item.name,
@@ -482,7 +540,7 @@ def _write_task(call: Call, view: View, trail: Trail, task: Task) -> WorkItem:
         decision=None,
         eligible=list(map(call.name, item.eligible)),
         stakes=[write_stake(call, stake) for stake in item.stakes],
-        actions=list(task.actions),
+        actions=list(list_actions(at, task, reader)),
         carried_by=task.carried_by,
         **write_standing(call, item.standing),
     )
@@ -504,7 +562,11 @@ METHODS: tuple[Method[Any], ...] = (
         "What waits for an officer or for others, or what was decided.",
         list_page,
         access=Access(offices=(ANY_OFFICE,), names_officer=True, log=Log.NEVER),
-        param_texts={"tab": "mine, others or history", "skip": "how many items to leave out"},
+        param_texts={
+            "tab": "mine, others or history",
+            "skip": "how many items to leave out",
+            "before": "the history ends before this time in seconds; without it, all is read and counted",
+        },
     ),
     Method(
         "staff_getApproval",

@@ -173,11 +173,7 @@ def _open(call: Call) -> Iterator[StateAtTime]:
 
 async def get_file(call: Call, params: LoanFileParams) -> LoanFile:
     """Show a loan or an application with all that an officer decides from."""
-    is_current, number = False, params.loan
-    while not is_current:
-        with call.store.view() as state:
-            is_current = call.service.waiting.loans_by_member.catch_up(View(state))
-        await call.work.turn()
+    number = params.loan
     with _open(call) as at:
         view, loan = at.view, get_loan(at.view, number)
         book, plan = open_if_disbursed(view, number, at.today), loans.PLANS.get(view, loans.PLANS.key(number))
@@ -219,10 +215,10 @@ def _appraise(call: Call, at: StateAtTime, number: int, loan: Loan) -> Appraisal
 
 
 def _show_borrower(call: Call, view: View, member: int) -> LoanBorrower:
-    row, numbers = get_member(view, member), call.service.waiting.loans_by_member.numbers.get(member, [])
-    repaid = sum(
-        get_loan(view, one).status == LoanStatus.CLOSED and not is_cancelled(view, one) for one in numbers
-    )
+    row = get_member(view, member)
+    own = {one: loans.LOANS.get(view, loans.LOANS.key(one)) for one in call.store.index.list_loans(member)}
+    closed = [one for one, loan in own.items() if loan and loan.status == LoanStatus.CLOSED]
+    repaid = sum(not is_cancelled(view, one) for one in closed)
     phone = find_contact(call, view, member).phone
     return LoanBorrower(choice_json(MemberStatus, row.status), phone, row.joined_day, repaid)
 

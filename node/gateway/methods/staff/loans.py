@@ -12,6 +12,7 @@ from node.backoffice.loans.arrears import BAND_ENDS, LateLoan, list_late
 from node.backoffice.reminders.reminder import StateAtTime
 from node.backoffice.risk.indicators import Ratio
 from node.backoffice.risk.portfolio import sum_totals
+from node.gateway import pending_items
 from node.gateway.dispatch import Method
 from node.gateway.method_access import Access
 from node.gateway.methods.due import open_moment
@@ -145,7 +146,7 @@ class ArrearsPage(Form):
 async def list_applications(call: Call, params: ApplicationsParams) -> ApplicationList:
     """List the applications of a stage. Cost: an appraisal for each that is undecided."""
     with open_moment(call) as at:
-        undecided = list(call.service.waiting.list_applications(at.view))
+        undecided = pending_items.list_applications(call.store, at.view)
         found = [*applications.list_approved(at), *applications.list_rescheduling(at)]
         is_decided = params.stage == applications.DECIDED
         decided, following = applications.list_decided(at, params.before) if is_decided else ([], None)

@@ -12,7 +12,7 @@ from node.gateway.dispatch import Method
 from node.gateway.method_access import ANY_OFFICE, Access, Log
 from node.gateway.methods.directory import DirectoryName
 from node.gateway.methods.param_types import AddressParam, Number, Params
-from node.gateway.methods.staff.approvals import list_work_parties
+from node.gateway.methods.staff.approvals import drop_work_parties
 from node.gateway.permissions.office_reads import log_names
 from node.gateway.permissions.offices import ENGAGED, SEARCHING, caller_holds
 from node.gateway.schemas import Form
@@ -116,7 +116,7 @@ async def _disclose(call: Call, method: str, names: dict[Address, str]) -> dict[
         with call.view() as view:
             withheld = names.keys() - _walk_colleagues(view)
     if withheld:
-        withheld -= await list_work_parties(call, officer)
+        withheld = await drop_work_parties(call, officer, withheld)
     names = {account: name for account, name in names.items() if account not in withheld}
     with call.view() as view:
         members = [find_member_number(view, account) for account in names]

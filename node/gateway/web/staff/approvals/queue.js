@@ -52,37 +52,53 @@ function entry(item, open) {
   );
 }
 
-function pager({ skip, total, items }, turn) {
+function pager({ skip, total, items, tab }, turn) {
   const step = (text, to, disabled) => h('button.link', { type: 'button', disabled, onclick: () => turn(to) }, t(text));
   const [first, last, count] = [skip + 1, skip + items.length, total].map(formatNumber);
   return h(
     'p.pager',
-    h('span.soft', t('staff.list.range', { first, last, count })),
+    h('span.soft', t(tab === 'history' ? 'approvals.history.range' : 'staff.list.range', { first, last, count })),
     step('staff.list.previous', skip - PAGE_ROWS, !skip),
     step('staff.list.next', skip + PAGE_ROWS, skip + PAGE_ROWS >= total),
+  );
+}
+
+function untilField(until, endHistory) {
+  const onchange = ({ target }) => endHistory(target.value);
+  return h(
+    'label.until',
+    t('approvals.history.until'),
+    h('input', { id: 'field-until', type: 'date', value: until, onchange }),
   );
 }
 
 /**
  * @param {any} page the answer of `staff_listApprovals` with described items, the tab, and the open item
  * @param {(skip: number) => void} turn
+ * @param {(until: string) => void} endHistory
  */
-export function queueCard(page, turn) {
-  const { items, tab, open, total } = page;
+export function queueCard(page, turn, endHistory) {
+  const { items, tab, open, total, until, isComplete } = page;
   const title = t(tab === 'history' ? 'approvals.order.history' : 'approvals.order');
-  if (!items.length) return h('section.card', h('p.empty', t(`approvals.empty.${tab}`)));
+  if (!items.length && !(tab === 'history' && (until || !isComplete)))
+    return h('section.card', h('p.empty', t(`approvals.empty.${tab}`)));
   return h(
     'section.card.flush',
     h(
       'div.card-head',
       h('h2', title),
-      h('div.corner', tab !== 'history' && t('approvals.amountsIn', { symbol: symbol() })),
+      h(
+        'div.corner',
+        tab === 'history' ? untilField(until, endHistory) : t('approvals.amountsIn', { symbol: symbol() }),
+      ),
     ),
     h(
       'ul.items',
       items.map((item) => entry(item, open?.name)),
     ),
+    !items.length && h('p.empty', t('staff.list.empty')),
     total > PAGE_ROWS && pager(page, turn),
+    !isComplete && h('p.soft.small.queue-note', t('approvals.history.incomplete')),
     tab === 'mine' && h('p.soft.small.queue-note', t('approvals.note')),
   );
 }

@@ -1,10 +1,11 @@
 // Approvals: one queue for every signer. #approvals/12 opens an item; on a phone it then replaces the list.
 import { h, reload } from '../../dom.js';
-import { t } from '../../i18n.js';
+import { DAY, t } from '../../i18n.js';
 import { me } from '../../me.js';
 import { call } from '../../rpc.js';
 import { forgetComparison } from '../accounting/closing.js';
 import { head, split, tabs } from '../parts.js';
+import { dayOfIso, isIsoDay } from '../reports/fields.js';
 import { mayOpen } from '../screens.js';
 import { holds, user } from '../user.js';
 import { itemCard, loadItem } from './item.js';
@@ -16,7 +17,9 @@ const TABS = ['mine', 'others', 'history'];
 const WATCHERS = ['auditor', 'engaged'];
 
 /** `suggested` is open without being named in the route. It stays, so that the screen says who has decided it. */
-const state = { tab: null, skip: 0, suggested: null };
+const state = { tab: null, skip: 0, suggested: null, until: '' };
+/** A time in seconds that no block has. */
+const NEVER = 2 ** 40 - 1;
 
 export function enter() {
   state.suggested = null;
@@ -30,13 +33,14 @@ export async function load([asked]) {
   const named = !TABS.includes(asked) && asked;
   if (asked && !named && asked !== state.tab) Object.assign(state, { tab: asked, skip: 0 });
   state.tab ??= user.offices.every((office) => WATCHERS.includes(office)) ? 'others' : 'mine';
-  const { tab, skip } = state;
-  const page = await call('staff_listApprovals', { officer: me.address, tab, skip });
+  const { tab, skip, until } = state;
+  const before = isIsoDay(until) ? (dayOfIso(until) + 1) * DAY - me.coop.utcOffset : NEVER;
+  const page = await call('staff_listApprovals', { officer: me.address, tab, skip, before });
   if (skip && !page.items.length) turn(0);
   state.suggested ??= page.items[0]?.item;
   const name = named || state.suggested;
   const [items, open] = await Promise.all([describeItems(page.items), name && loadItem(name)]);
-  return { ...page, items, open, tab, skip, isNamed: Boolean(named) };
+  return { ...page, items, open, tab, skip, until, isNamed: Boolean(named) };
 }
 
 function turn(skip) {
@@ -44,11 +48,17 @@ function turn(skip) {
   reload();
 }
 
+/** @param {string} until the last day of the history, or nothing for today */
+function endHistory(until) {
+  Object.assign(state, { until, suggested: null });
+  turn(0);
+}
+
 export function view(data) {
   const { open, tab, isNamed } = data;
   /** @returns {[string, any]} */
   const label = (one) => [`approvals/${one}`, [t(`approvals.tab.${one}`), data[one] > 0 && ` ${data[one]}`]];
-  const queue = queueCard(data, turn);
+  const queue = queueCard(data, turn, endHistory);
   return h(
     isNamed ? 'div.approvals.shows-item' : 'div.approvals',
     head(

@@ -83,6 +83,9 @@ export const TEXTS = {
   'approvals.notCarriedOut': 'Your signature is recorded, but it could not be carried out.',
   'approvals.notSigned': 'Not signed',
   'approvals.notYours': 'You cannot approve this item.',
+  'approvals.history.incomplete': 'This node began from a snapshot. Earlier decisions are on nodes with the whole history.',
+  'approvals.history.range': '{first}–{last}',
+  'approvals.history.until': 'Up to',
   'approvals.note':
     'Items can be approved in any order. You cannot approve your own request, or one that concerns you.',
   'approvals.note.decline': 'This ends the request, and its maker is told your reason.',

@@ -1,7 +1,7 @@
 """What the calls of a working day cost a gateway, in CPU time and in their longest hold of its event loop.
 
 Each call is made first after the gateway's start, then after a new block, and then again at the same height,
-as by a colleague. The gateway runs in this process, and the client's share of a call is about 1 ms.
+as by a colleague. The gateway runs in this process, and the client's share of a call is a few ms.
 """
 
 import argparse
@@ -14,6 +14,7 @@ import sys
 import tempfile
 import time
 from base64 import b64encode
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from pathlib import Path
 
@@ -42,6 +43,8 @@ class Office:
     def __init__(self, coop, gateway, http):
         self.coop, self.facts, self._http, self._proofs = coop, gateway.service.facts, http, {}
         self._service, self._longest, run = gateway.service, 0.0, asyncio.Handle._run
+        parts = [getattr(one, "thread", one) for one in vars(gateway.service.report_worker).values()]
+        self._threads = [one for one in parts if isinstance(one, ThreadPoolExecutor)]
 
         def run_timed(handle):
             began = time.thread_time()
@@ -60,7 +63,8 @@ class Office:
         while True:
             body = {"jsonrpc": "2.0", "id": 1, "method": method, "params": params}
             response = await self._http.post("/rpc", json=body, headers=headers)
-            await asyncio.sleep(0)
+            for thread in self._threads:  # What a call leaves running in the background is its cost too.
+                await asyncio.wrap_future(thread.submit(int))
             spent, answer = time.process_time() - began, response.json()
             result = answer.get("result")
             if not isinstance(result, dict) or [key for key in result if result[key] is not None] != [

@@ -40,6 +40,18 @@ def place_of(posting: Posting) -> Place:
     return posting.height, posting.index
 
 
+def search_from_newest(newest: int, is_reached: Callable[[int], bool]) -> int:
+    """Return the first of the numbers from 1 to the newest that has reached a point, or else the next one.
+
+    It steps back ever further before it bisects, so a recent point costs the same behind any history.
+    """
+    reached, step = newest + 1, 1
+    while reached > step and is_reached(reached - step):
+        reached, step = reached - step, 4 * step
+    first = max(1, reached - step + 1)
+    return first + bisect_left(range(first, reached), True, key=is_reached)
+
+
 @dataclass(frozen=True, slots=True)
 class Books:
     """A state with the journal that leads up to it. Rows from before a node's snapshot are not there."""
@@ -73,7 +85,7 @@ class Books:
         def test(sequence: int) -> bool:
             return any(map(is_reached, self.load(account, sequence, sequence)))
 
-        return 1 + bisect_left(range(1, self.count_rows(account) + 1), True, key=test)
+        return search_from_newest(self.count_rows(account), test)
 
     def find_day(self, account: bytes, day: int) -> int:
         """Return the sequence with which a day begins."""

@@ -1,12 +1,11 @@
 """A till's day by receipts. The journal can have several postings for one receipt or its reversal."""
 
-from bisect import bisect_left
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from itertools import groupby
 from typing import NamedTuple
 
-from node.backoffice.counter.journal import Books, Place, place_of
+from node.backoffice.counter.journal import Books, Place, place_of, search_from_newest
 from node.client.exports.descriptions import CODES
 from node.common.i18n.message import Message, _
 from node.common.journal.postings import Posting
@@ -81,8 +80,10 @@ def find_receipts(view: View, teller: Address, asset: int, day: int) -> range:
         later = RECEIPTS.scan(view, teller, asset, start=RECEIPTS.key(teller, asset, number))
         return next(((row.day, RECEIPTS.parts(key)[2]) for key, row in later), (day + 1, end))
 
-    first, after = (find_next(bisect_left(range(end), (one, 0), key=find_next))[1] for one in (day, day + 1))
-    return range(first, after)
+    def find_first(wanted: int) -> int:
+        return find_next(search_from_newest(end - 1, lambda number: find_next(number)[0] >= wanted))[1]
+
+    return range(find_first(day), find_first(day + 1))
 
 
 def join_reversals(postings: Iterable[Posting]) -> Iterator[Posting]:

@@ -177,7 +177,11 @@ def _list_applications(at: StateAtTime, numbers: Iterable[int]) -> Iterator[Shar
 
 def _list_transfers(at: StateAtTime) -> Iterator[SharedReminder]:
     """List transfers of shares for the directors, or the founders, who neither give nor receive them."""
-    for key, row in TRANSFERS.scan(at.view):
+    transfers = list(TRANSFERS.scan(at.view))
+    founders = (
+        {one for one in Officers(at.view).founders if not is_stopped(at.view, one)} if transfers else set()
+    )
+    for key, row in transfers:
         member, class_ = TRANSFERS.parts(key)
         text = _(
             "Member {n} asks to transfer {shares} shares to member {receiver}",
@@ -192,7 +196,6 @@ def _list_transfers(at: StateAtTime) -> Iterator[SharedReminder]:
             "transfer", f"{member}.{class_}", f"day {at.today}", text, command, facts={"member": member}
         )
         parties = {get_member(at.view, one).account for one in (member, row.receiver)}
-        founders = {one for one in Officers(at.view).founders if not is_stopped(at.view, one)}
         yield SharedReminder(reminder, (at.list_holders(BOARD) | founders) - parties)
 
 

@@ -9,6 +9,7 @@ import websockets
 
 from node.backoffice.bank import payer_notes
 from node.backoffice.bank.payer_notes import PayerNote, draft_notes
+from node.backoffice.counter.journal import search_from_newest
 from node.client.lists.checks import ENTRIES_SEARCHED_MAX
 from node.common.journal.postings import format_day
 from node.common.rpc_errors import RpcFailure
@@ -85,6 +86,17 @@ def test_a_page_of_a_till_describes_only_its_own_entries(town, monkeypatch):
     assert [(page["total"], page["leftOut"]) for page in pages] == [(7, 4), (7, 1), (7, 0), (7, 0)]
     assert len(shown) == 7 and len(list_entries(town)["items"]) == 7
     assert list_entries(town, limit=till.ENTRIES_MAX + 1) == "rpc.bad_params"
+
+
+def test_a_recent_point_is_found_in_as_many_steps_behind_any_history():
+    def search(newest, point):
+        asked = []
+        assert search_from_newest(newest, lambda number: asked.append(number) or number >= point) == point
+        assert all(1 <= number <= newest for number in asked)
+        return len(asked)
+
+    assert all(search(newest, point) <= 9 for newest in range(30) for point in range(1, newest + 2))
+    assert search(1_000, 1_000 - 20) == search(10**9, 10**9 - 20)
 
 
 def test_transfers_are_paged_with_the_cash_of_their_day(town):

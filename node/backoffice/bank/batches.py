@@ -199,7 +199,8 @@ class _Builder:
         new.sort(key=lambda one: b"" if self.is_bank else one[0])
         new.sort(key=lambda one: (one[1].piece.day, one[1].piece.is_reversal, one[1].piece.amount))
         lines = []
-        for key, (piece, is_decided) in new:
+        for key, (entry, is_decided) in new:
+            piece = matcher.split_bulk_debit(entry)
             if not is_decided:
                 lines.append(Line(key, piece, _UNDECIDED))
             elif matcher.is_split(piece):

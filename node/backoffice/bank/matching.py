@@ -2,6 +2,7 @@
 
 from collections import defaultdict
 from collections.abc import Callable
+from dataclasses import replace
 from functools import cached_property
 from typing import Final, NamedTuple
 
@@ -11,10 +12,12 @@ from node.backoffice.bank.pieces import Piece
 from node.backoffice.bank.posted import find_entry, list_standing
 from node.backoffice.bank.posting_order import SAVING_KINDS
 from node.backoffice.bank.targets import SUSPENSE, find_holder
+from node.backoffice.payouts.bulk import list_part_numbers
 from protocol.contracts.bank.corrections import is_standing
 from protocol.contracts.bank.keys import key_by_receipt, walk_positions, walk_successors
+from protocol.contracts.bank.payout_debits import list_batch_debits
 from protocol.contracts.bank.payout_entries import may_fit
-from protocol.contracts.bank.payout_records import list_under_way
+from protocol.contracts.bank.payout_records import PAYOUT_BATCHES, list_under_way
 from protocol.contracts.bank.payroll_records import REMITTANCES, REVERSIBLE
 from protocol.contracts.bank.records import (
     ENTRIES,
@@ -30,6 +33,7 @@ from protocol.contracts.bank.records import (
     get_linked,
     list_entry_items,
 )
+from protocol.contracts.bank.references import Reference
 from protocol.contracts.controls.amounts import get_amounts
 from protocol.contracts.controls_rules import ControlsRules
 from protocol.contracts.ledger.chart import Chart
@@ -89,6 +93,23 @@ class Matcher:
         """Return the target that an entry names by itself, whatever has been posted before it."""
         rules = (_match_payout, _match_reference, _match_payer, _match_account_rule)
         return next(filter(None, (rule(self, piece) for rule in rules)), UNMATCHED).target
+
+    def split_bulk_debit(self, piece: Piece) -> Piece:
+        """Give the debit of a bulk batch a part for each part of that batch; leave any other as it is."""
+        view, named = self.view, [one.number for one in piece.references if one.letter == "B"]
+        batch = PAYOUT_BATCHES.get(view, PAYOUT_BATCHES.key(named[0])) if len(named) == 1 else None
+        if batch is None or not (batch.is_bulk and batch.sent) or batch.account != self.account:
+            return piece
+        debits = {part: list_batch_debits(view, part) for part in list_part_numbers(view, named[0])}
+        for choice in (0, -1):  # The bank may or may not have left out the pay-outs that were released.
+            parts = [
+                Piece(piece.day, -amounts[choice], (Reference("B", part),), text=piece.text)
+                for part, amounts in debits.items()
+                if amounts
+            ]
+            if not piece.is_charge and sum(part.amount for part in parts) == piece.amount:
+                return replace(piece, parts=tuple(parts))
+        return piece
 
     def is_split(self, piece: Piece) -> bool:
         """Parts stay together if they name nothing, or have both signs, which the chain cannot split."""

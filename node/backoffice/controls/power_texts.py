@@ -80,6 +80,7 @@ WORDINGS: Final = {
     "audit.settle": Wording(_AUDIT),
     "auth.open": Wording(_OPEN_ACCOUNTS),
     "bank.make_deduction_list": Wording(_("make payroll deduction lists")),
+    "bank.make_bulk_payout_batch": Wording(_PREPARE_PAYOUTS),
     "bank.make_payout_batch": Wording(_PREPARE_PAYOUTS),
     "bank.revoke_connector": Wording(_("stop a connector")),
     "bank.send_payout_batch": Wording(_PREPARE_PAYOUTS),

@@ -189,7 +189,7 @@ GIVES_NOTHING: Final = {
     ),
     "It pays what the owner of the money has asked for.": (
         "bank.approve_payout_batch bank.make_payout_batch bridge.settle settlement.settle_estate "
-        "shares.approve_transfer"
+        "bank.make_bulk_payout_batch shares.approve_transfer"
     ),
     "It corrects an entry or a due date, and the money stays owed.": (
         "bank.close_schedule lending.grant_plan lending.reschedule"

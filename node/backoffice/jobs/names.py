@@ -46,6 +46,7 @@ _BY_NAME: Final[dict[str, tuple[Message, Callable[[View, int], str]]]] = {
 }
 """Jobs whose first argument is the number of something that has a name."""
 _BY_NUMBER: Final = {
+    "bank.continue_bulk_payout_batch": _("parts of pay-out batch {n}"),
     "bank.continue_deduction_list": _("deduction list of employer {n}"),
     "bank.distribute_payroll": _("distribution of the payments of employer {n}"),
     "controls.execute": _("execution of request {n}"),

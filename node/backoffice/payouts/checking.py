@@ -22,8 +22,8 @@ from node.common.parsing import BadInput
 from protocol.contracts.bank.payout_records import PAYOUT_BATCHES
 from protocol.contracts.bank.records import get_linked
 
-FILE_BYTES_MAX: Final = 256 * 1024
-"""Several times the file of the largest batch."""
+FILE_BYTES_MAX: Final = 8 * 1024 * 1024
+"""About twice the file of the largest batch."""
 _SHOWN_CHARS_MAX: Final = 200
 _OTHER_ENCODING: Final = re.compile(r"""<\?xml[^>]*encoding\s*=\s*["'](?!utf-8["'])""", re.IGNORECASE)
 
@@ -90,11 +90,11 @@ def _check_xml(ledger: Ledger, number: int, text: str) -> Order:
     payer = Payer(read("Dbtr/{*}Nm"), read("DbtrAcct"), bank, read("TwnNm"), read("Ctry"))
     order = make_order(ledger, number, payer)
     own = ET.fromstring(write_pain001(order, "03" if ".001.03}" in document.tag else "09"))
-    reference = order.reference
+    reference, references = order.reference, {one.reference for one in order.transfers}
     for (__, found), (tag, wanted) in zip_longest(_walk(document), _walk(own), fillvalue=("", "")):
         if found != wanted:
             raise _refuse_difference(f"{reference} {tag}", found, wanted)
-        if tag == "EndToEndId" and any(wanted == one.reference for one in order.transfers):
+        if tag == "EndToEndId" and wanted in references:
             reference = wanted
     return order
 

@@ -1,18 +1,20 @@
 """The pay-outs that wait for officers: requests, batches in the approvals queue, and what the bank has."""
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
+from functools import cache, partial
 from typing import Any
 
 from node.backoffice.controls.queue import Item, read_request
 from node.backoffice.directory.reading import Files
+from node.backoffice.payouts.bulk import list_part_numbers, read_whole_batch
 from node.backoffice.payouts.schemes import find_payout_obstacle, is_sepa
 from node.client.destinations import Destination
 from node.common.journal.model import Asset
 from protocol import codec
 from protocol.contracts.assets.records import get_asset
 from protocol.contracts.bank.payout_batches import approve_payout_batch, fail_payout, has_held_debit
-from protocol.contracts.bank.payout_debits import find_open_debit
+from protocol.contracts.bank.payout_debits import BatchDebits, find_open_debit
 from protocol.contracts.bank.payout_records import (
     AWAITING_BANK,
     PAYOUT_BATCHES,
@@ -20,6 +22,8 @@ from protocol.contracts.bank.payout_records import (
     PayoutBatch,
     PayoutBatchState,
     PayoutState,
+    find_whole_batch,
+    get_bulk,
     get_payout,
     get_payout_batch,
     list_under_way,
@@ -59,12 +63,19 @@ class Line:
 
 @dataclass(frozen=True, slots=True)
 class OpenBatch:
-    """A batch that waits for its approval (`request`), for its file, or for the bank."""
+    """A batch that waits for its approval (`request`), for its file, or for the bank.
+
+    Attributes:
+        parts: the total of each part of a bulk batch, by its number.
+        is_busy: the chain is still approving or sending those parts.
+    """
 
     number: int
     batch: PayoutBatch
     request: Item | None
     lines: list[Line]
+    parts: dict[int, int]
+    is_busy: bool
 
 
 @dataclass(frozen=True, slots=True)
@@ -114,9 +125,7 @@ def list_work(view: View, files: Files | None, now: int, utc_offset_seconds: int
     """List what waits for each linked account. It costs in proportion to the pay-outs under way."""
     under_way, failures = list_under_way(view), dict(_list_requests(view, fail_payout, now))
     filed = dict(_list_requests(view, approve_payout_batch, now))
-    made = {number: PAYOUT_BATCHES.get(view, PAYOUT_BATCHES.key(number)) for number in filed}
-    batches = {n: row for n, row in made.items() if row is not None and row.state == PayoutBatchState.MADE}
-    batches |= {n: get_payout_batch(view, n) for n in {row.batch for _, row in under_way} if n}
+    batches, debits = _read_open_batches(view, filed, under_way), cache(partial(BatchDebits.read, view))
     batched = {number for batch in batches.values() for number in batch.payouts}
     loose = [(number, row) for number, row in under_way if number not in batched]
     accounts = list(ACCOUNTS.scan(view))
@@ -128,7 +137,7 @@ def list_work(view: View, files: Files | None, now: int, utc_offset_seconds: int
             RECONCILIATIONS.get(view, RECONCILIATIONS.key(row.account)),
         )
         is_overdue = newest is not None and newest.day > compute_day(row.sent, utc_offset_seconds)
-        debit = find_open_debit(view, row) if row.state in AWAITING_BANK else None
+        debit = find_open_debit(view, row, debits(row.batch)) if row.state in AWAITING_BANK else None
         has_debit = row.state in AWAITING_BANK and (debit is not None or has_held_debit(view, row))
         is_lost = row.state in AWAITING_BANK and is_overdue and not has_debit
         can_fail = row.state == PayoutState.APPROVED or is_lost
@@ -139,6 +148,12 @@ def list_work(view: View, files: Files | None, now: int, utc_offset_seconds: int
         failure = failures.get(number)
         return Line(number, row, destination, is_ready, by_sepa, can_fail, failure, debit, has_debit)
 
+    def read_batch(number: int, batch: PayoutBatch, terms: AccountTerms) -> OpenBatch:
+        lines = [read_line(one, get_payout(view, one), terms) for one in batch.payouts]
+        parts = {part: get_payout_batch(view, part).total for part in list_part_numbers(view, number)}
+        is_busy = bool(parts) and get_bulk(view, number).is_busy
+        return OpenBatch(number, batch, filed.get(number), lines, parts, is_busy)
+
     found = []
     for key, linked in accounts:
         (account,), terms = ACCOUNTS.parts(key), linked.terms
@@ -148,16 +163,20 @@ def list_work(view: View, files: Files | None, now: int, utc_offset_seconds: int
             if row.state == PayoutState.REQUESTED and (row.kind, row.asset) == (terms.kind, terms.asset)
             if not terms.is_closed
         ]
-        own = [
-            OpenBatch(
-                n, batch, filed.get(n), [read_line(p, get_payout(view, p), terms) for p in batch.payouts]
-            )
-            for n, batch in sorted(batches.items())
-            if batch.account == account
-        ]
+        own = [read_batch(n, batch, terms) for n, batch in batches.items() if batch.account == account]
         singles = [read_line(number, row, terms) for number, row in loose if row.account == account]
         found.append(AccountWork(account, terms, requests, own, singles))
     return found
+
+
+def _read_open_batches(
+    view: View, filed: Iterable[int], under_way: list[tuple[int, Payout]]
+) -> dict[int, PayoutBatch]:
+    """Read the batches that are filed for approval or have pay-outs under way, in the order of numbers."""
+    made = {number: PAYOUT_BATCHES.get(view, PAYOUT_BATCHES.key(number)) for number in filed}
+    numbers = {n for n, row in made.items() if row is not None and row.state == PayoutBatchState.MADE}
+    numbers |= {find_whole_batch(view, n) for n in {row.batch for _, row in under_way} if n}
+    return {number: read_whole_batch(view, number) for number in sorted(numbers)}
 
 
 def _list_requests(view: View, method: DeclaredMethod[Any, Any], now: int) -> Iterator[tuple[int, Item]]:

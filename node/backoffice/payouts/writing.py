@@ -7,6 +7,7 @@ from functools import partial
 from typing import Literal, NamedTuple, TypeAlias
 
 from node.backoffice.directory.reading import Files
+from node.backoffice.payouts.bulk import read_whole_batch
 from node.backoffice.payouts.csv_file import write_csv
 from node.backoffice.payouts.orders import TOWN_CHARS_MAX, Order, Payer, Transfer, refuse_file
 from node.backoffice.payouts.pain001 import Version, write_pain001
@@ -87,9 +88,9 @@ def make_order(ledger: Ledger, number: int, payer: Payer) -> Order:
     """
     view, now = ledger.view, ledger.now
     batch = PAYOUT_BATCHES.get(view, PAYOUT_BATCHES.key(number))
-    if batch is None or batch.state == PayoutBatchState.MADE:
+    if batch is None or batch.state in (PayoutBatchState.MADE, PayoutBatchState.PART):
         raise refuse_file(_("no approved batch has this number."), _("have the batch approved first"))
-    terms = get_linked(view, batch.account).terms
+    batch, terms = read_whole_batch(view, number), get_linked(view, batch.account).terms
     return Order(
         format_reference("B", number),
         datetime.fromtimestamp(batch.sent or now, timezone(timedelta(seconds=ledger.utc_offset_seconds))),

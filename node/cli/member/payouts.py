@@ -1,15 +1,17 @@
 """`coop bank payout`: collecting requests into a batch, approving it, and writing the bank's file."""
 
+import time
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
-from typing import Annotated, Any, Literal
+from typing import Annotated, Any, Final, Literal
 
 from cyclopts import App, Parameter
 
+from node.backoffice.payouts.bulk import encode_selection
 from node.backoffice.payouts.checking import FILE_BYTES_MAX, check_file, decode_file, refuse_release
 from node.backoffice.payouts.orders import Payer
-from node.backoffice.payouts.proven import check_shown, fetch_sent_batch
+from node.backoffice.payouts.proven import check_shown, fetch_sent_batch, is_sent
 from node.backoffice.payouts.writing import BatchFile, FileChoice, write_batch
 from node.cli.export_options import choose_mark
 from node.cli.member.actions import act, describe_receipt, show_receipt
@@ -31,9 +33,14 @@ from node.common.parsing import BadInput, fold_name, read_file
 from protocol import codec, crypto
 from protocol.codec import Value
 from protocol.contracts.bank import payout_batches
+from protocol.contracts.bank.payout_records import PayoutBatchState
 from protocol.contracts.bank.references import find_references, format_reference
 from protocol.contracts.controls import requests
 from protocol.vm.program import TAG_RESULT
+
+SENDING_WAIT_SECONDS: Final = 300
+"""For the chain to record all parts of a bulk batch as sent."""
+_POLL_SECONDS: Final = 0.5
 
 payout_app = App(
     name="payout", help="Pay members' withdrawals through the bank, as a bookkeeper or treasurer."
@@ -62,7 +69,19 @@ def _format_batch(actor: Actor, account: dict[str, Any], batch: dict[str, Any]) 
     }[batch["state"]]
     total = actor.words.format_amount(int(batch["total"]), account["asset"])
     said = tr(heading, reference=batch["reference"], total=total, account=account["name"])
-    return [said, *_format_lines(actor, batch["payouts"])]
+    lines = [said, *_format_lines(actor, batch["payouts"])]
+    for part in batch.get("parts", ()) if batch["state"] == "sent" else ():
+        total = actor.words.format_amount(int(part["total"]), account["asset"])
+        lines.append("  " + tr("Part {reference}: {total}", reference=part["reference"], total=total))
+    return lines
+
+
+def _select_requests(work: dict[str, Any], linked: dict[str, Any]) -> list[dict[str, Any]]:
+    """Return the oldest requests that can share a file, as many as one batch can have."""
+    ready = [row for row in linked["requests"] if row["isReady"]]
+    alike = [row for row in ready if row.get("isSepa") == ready[0].get("isSepa")]
+    near = [row for row in alike if row["payout"] - alike[0]["payout"] < work.get("bulkSpan", 0)]
+    return max(alike[: work["batchMaximum"]], near[: work.get("bulkMaximum", 0)], key=len)
 
 
 @payout_app.default
@@ -98,9 +117,7 @@ def make(account: str, /, *, dry_run: bool = False) -> None:
     if not named:
         raise _refuse(_("no linked account has this name or number."))
     linked, number = named[0], work["nextBatch"]
-    ready = [row for row in linked["requests"] if row["isReady"]]
-    alike = [row for row in ready if row.get("isSepa") == ready[0].get("isSepa")]
-    if not (rows := alike[: work["batchMaximum"]]):
+    if not (rows := _select_requests(work, linked)):
         raise _refuse(_("no request can be paid from {account} now.", account=linked["name"]))
     total, reference = sum([int(row["amount"]) for row in rows]), format_reference("B", number)
     batch = {"batch": number, "reference": reference, "state": "made", "total": str(total), "payouts": rows}
@@ -109,10 +126,11 @@ def make(account: str, /, *, dry_run: bool = False) -> None:
     said = _format_batch(actor, linked, batch)
     if left := len(linked["requests"]) - len(rows):
         said.append(tr("Requests that are left out: {count}. See: coop bank payout", count=left))
+    payouts = tuple([row["payout"] for row in rows])
     calls = (
-        payout_batches.make_payout_batch.instruction(
-            linked["account"], tuple([row["payout"] for row in rows])
-        ),
+        payout_batches.make_bulk_payout_batch.instruction(linked["account"], *encode_selection(payouts))
+        if len(payouts) > work["batchMaximum"]
+        else payout_batches.make_payout_batch.instruction(linked["account"], payouts),
         (0, 0, 0, (TAG_RESULT, 0), number, 0),  # Asserts that the request approves the batch just made.
         make_request(
             actor.signer, [payout_batches.approve_payout_batch.instruction(number, linked["asset"], total)]
@@ -203,6 +221,7 @@ def write(
         receipt = act(actor, (payout_batches.send_payout_batch.instruction(number),), dry_run=dry_run)
         if dry_run:
             return show_receipt(receipt, actor.words)
+        _wait_until_sent(actor, number)
         proven = fetch_sent_batch(actor.signer.context, number, actor.words.now)
     if proven is None:
         raise refuse_answer(_("it lacks the proof of a record."))
@@ -210,6 +229,17 @@ def write(
     with _refusing():
         file = write_batch(proven.ledger, number, FileChoice(payer, format_, version))
     _save(file, out, payer, is_repeat=is_repeat, dry_run=dry_run, bom=bom)
+
+
+def _wait_until_sent(actor: Actor, number: int) -> None:
+    """Wait for the parts of a bulk batch. An ordinary batch has been sent by its transaction."""
+    deadline = time.monotonic() + SENDING_WAIT_SECONDS
+    while not is_sent(actor.signer.context, number):
+        if time.monotonic() > deadline:
+            why = _("the ledger has not yet recorded all parts of this batch as sent.")
+            do = _("repeat the command later; if it fails again, ask the operator whether a job has stopped")
+            raise Failure(_("The file for the bank was not written."), why, do, "payout.file")
+        time.sleep(_POLL_SECONDS)
 
 
 @contextmanager
@@ -267,7 +297,10 @@ def _find_batch(actor: Actor, text: str, name: str) -> int:
             return reference.number
         row = reference.letter == "P" and actor.signer.call("bank_payout", payout=reference.number)["value"]
         if row and row["batch"]:
-            return int(row["batch"])
+            number = int(row["batch"])
+            while actor.signer.query("bank_payoutBatch", batch=number)["state"] == PayoutBatchState.PART:
+                number -= 1
+            return number
     why, do = _("it has no reference of a batch or of one of its pay-outs."), _("name the batch with --batch")
     raise Failure(_("The file was not checked."), why, do, "payout.reference", Exit.USAGE)
 

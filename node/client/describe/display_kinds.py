@@ -125,6 +125,7 @@ EXCEPTIONS: Final[dict[str, tuple[str, ...]]] = {
         "bank.enter_schedule",
         "bank.import_statement",
         "bank.link_account",
+        "bank.make_bulk_payout_batch",
         "bank.remove_sender",
         "docs.set_view_key",
         "members.update_kyc",

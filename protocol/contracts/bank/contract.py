@@ -140,6 +140,7 @@ VERSION_2: Final = replace(
         payees.PAYEES,
         tokens.CHECKED_BALANCES,
         reading_options.READING_OPTIONS,
+        payout_records.BULK_BATCHES,
     ),
     methods=(
         *CONTRACT.methods,
@@ -148,6 +149,8 @@ VERSION_2: Final = replace(
         corrections.withdraw_entry,
         corrections.move_entry,
         reading_options.set_reading_options,
+        payout_batches.make_bulk_payout_batch,
+        payout_batches.continue_bulk_payout_batch,
     ),
     errors=(*CONTRACT.errors, *BankControlError.types()),
 )

@@ -6,7 +6,7 @@ All are kept by account and not by membership, so that somebody who has left can
 from typing import Annotated, Final, TypeAlias
 
 from protocol.contracts.bank.payout_errors import PayoutError
-from protocol.contracts.bank.records import ID, AccountId, AccountKind
+from protocol.contracts.bank.records import ID, AccountId, AccountKind, Signers
 from protocol.contracts.bank_links import BANK_ADDRESS
 from protocol.contracts.ledger.accounts import account_key, get_account
 from protocol.contracts.ledger.chart import Chart
@@ -29,6 +29,9 @@ OPEN_PAYOUTS_MAX: Final = 8
 """Pay-outs of one member that are under way at a time."""
 BATCH_PAYOUTS_MAX: Final = 64
 """The bank's one debit for a batch must settle all of it within the gas of one entry."""
+BULK_PAYOUTS_MAX: Final = 100 * BATCH_PAYOUTS_MAX
+BULK_SPAN_MAX: Final = 12_800
+"""The numbers of the pay-outs of a bulk batch lie within so many consecutive ones, which making it reads."""
 
 PayoutId: TypeAlias = Annotated[int, Integer("pay-out", 0, (1 << 32) - 1)]
 PayoutBatchId: TypeAlias = Annotated[int, Integer("pay-out batch", 0, (1 << 32) - 1)]
@@ -57,11 +60,12 @@ AWAITING_BANK: Final = (PayoutState.SENT, PayoutState.UNKNOWN)
 
 
 class PayoutBatchState(Choice):
-    """How far a batch of pay-outs has come."""
+    """How far a batch of pay-outs has come. A part goes along with its bulk batch."""
 
     MADE: Final = 1
     APPROVED: Final = 2
     SENT: Final = 3
+    PART: Final = 4
 
 
 class SignedDestination(Record):
@@ -105,6 +109,25 @@ class PayoutBatch(Record):
     state: Annotated[Uint8, PayoutBatchState] = PayoutBatchState.MADE
     sent: Annotated[Time, "0: it has not been sent"] = 0
 
+    @property
+    def is_bulk(self) -> bool:
+        """Return whether its total is that of parts. Without any pay-out left, it is just empty."""
+        return self.total > 0 and not self.payouts
+
+
+class BulkBatch(Record):
+    """Batches that have their pay-outs in parts, which are the batches with the next numbers."""
+
+    parts: Uint8
+    step: Annotated[Uint8, PayoutBatchState, "to which its job is taking the parts; made: no job runs"] = 1
+    done: Annotated[Uint8, "parts that the job has taken there"] = 0
+    signers: Signers = ()
+
+    @property
+    def is_busy(self) -> bool:
+        """Return whether its job is running."""
+        return self.step != PayoutBatchState.MADE
+
 
 class PayoutCounter(Record):
     """Numbers of the newest pay-out and pay-out batch."""
@@ -123,6 +146,7 @@ UNDER_WAY: Final = Index(
 PAYOUTS: Final = Table(ID, 31, "payout", (uint_key("payout", 32),), Payout, (BY_OWNER, UNDER_WAY))
 PAYOUT_BATCHES: Final = Table(ID, 34, "payout_batch", (uint_key("batch", 32),), PayoutBatch)
 PAYOUT_COUNTER: Final = Table(ID, 35, "payout_counter", (), PayoutCounter)
+BULK_BATCHES: Final = Table(ID, 160, "bulk_payout_batch", (uint_key("batch", 32),), BulkBatch)
 
 
 @event(ID, 30, zh="{owner}已添加一个收款账户，自{usable_from}起可用")
@@ -170,6 +194,20 @@ def get_payout_batch(view: View, number: int) -> PayoutBatch:
     """Return a batch of pay-outs, or fail with NO_PAYOUT."""
     key = PAYOUT_BATCHES.key(number)
     return PAYOUT_BATCHES.need(view, key, PayoutError.NO_PAYOUT, "bank.payout_batch", number)
+
+
+def get_bulk(view: View, number: int) -> BulkBatch:
+    """Return the record of a bulk batch, or fail with NO_PAYOUT."""
+    return BULK_BATCHES.need(view, BULK_BATCHES.key(number), PayoutError.NO_PAYOUT, "bank.bulk_batch", number)
+
+
+def find_whole_batch(view: View, number: int) -> int:
+    """Return the bulk batch of which a batch is a part, or else that batch itself. It counts no gas."""
+    while (
+        row := PAYOUT_BATCHES.peek(view, PAYOUT_BATCHES.key(number))
+    ) and row.state == PayoutBatchState.PART:
+        number -= 1
+    return number
 
 
 def list_under_way(view: View, *owner: Address) -> list[tuple[int, Payout]]:

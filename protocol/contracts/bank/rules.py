@@ -58,6 +58,12 @@ class BankRules(RuleSet, contract=37):
         for_members=False,
     )
     large_schedules = since(2, "A payroll schedule can have up to 100,000 rows.", for_members=False)
+    bulk_payouts = since(
+        2,
+        "Thousands of pay-outs can be approved together and sent in one file.",
+        method="make_bulk_payout_batch",
+        for_members=False,
+    )
 
     TRANSITIONS = ((2, "These rules apply once version 2 of the contract controls is in force too."),)
 

@@ -2,6 +2,7 @@
 
 from collections import Counter
 
+from node.backoffice.payouts.bulk import encode_selection
 from protocol.contracts.assets.bank_accounts import compute_books_on
 from protocol.contracts.bank.connector_records import CONNECTORS, HELD_ENTRIES, SENT_PAYOUTS, PayoutReport
 from protocol.contracts.bank.keys import key_by_position
@@ -319,11 +320,16 @@ def remove_destination(history):
         history.call("bank.remove_destination", owner=found[0], digest=found[1])
 
 
-@moves.add("make_payout_batch", "approve_payout_batch", "send_payout_batch")
+@moves.add("make_payout_batch", "make_bulk_payout_batch", "approve_payout_batch", "send_payout_batch")
 def pay_out(history):
     wanted = tuple(number for (number,), row in history.rows(PAYOUTS).items() if row.job)
     by, linked = history.officer("treasurer"), history.pick_row(ACCOUNTS)
-    if linked and wanted:
+    if linked and wanted and history.chance(0.3):
+        first, selection = encode_selection(wanted)
+        history.call(
+            "bank.make_bulk_payout_batch", by=by, account=linked[0], first=first, selection=selection
+        )
+    elif linked and wanted:
         history.call("bank.make_payout_batch", by=by, account=linked[0], payouts=wanted[:8])
     if found := history.pick_row(PAYOUT_BATCHES, where=lambda batch: batch.state == PayoutBatchState.MADE):
         history.call("bank.approve_payout_batch", by=by, batch=found[0], asset=1, total=found[1].total)

@@ -3,7 +3,8 @@
 import pytest
 
 from tests.node.backoffice.payouts.test_payout_files import find, load_schema
-from tests.node.cli.member.test_payouts import founded, town  # noqa: F401
+from tests.node.cli.member.test_payouts import founded, shrink_batches, town  # noqa: F401
+from tests.node.gateway.conftest import FakeDaemon
 from tests.protocol.contracts.bank.banked import NUMBER, import_rows
 from tests.protocol.contracts.bank.paying_out import states
 from tests.protocol.founded import DAY
@@ -13,7 +14,12 @@ from tests.web.staff.office import open_office
 pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
 
-def test_a_batch_from_its_requests_to_the_file_and_a_failure(town, browser, tmp_path):  # noqa: F811
+@pytest.mark.parametrize("is_bulk", [False, True])
+def test_a_batch_from_its_requests_to_the_file_and_a_failure(town, browser, tmp_path, monkeypatch, is_bulk):  # noqa: F811
+    if is_bulk:
+        shrink_batches(monkeypatch)
+        commit = FakeDaemon.commit  # A second block follows each transaction, in which the job runs.
+        monkeypatch.setattr(FakeDaemon, "commit", lambda self, *some: (commit(self, *some), commit(self)))
     town.ok("m4", "--yes withdraw 400 --to 1014")
     town.ok("m5", "--yes withdraw 300 --to 2233")
     with open_office(town, browser) as office:

@@ -10,11 +10,13 @@ from node.backoffice.payouts.checking import FILE_BYTES_MAX, check_file
 from node.backoffice.payouts.proven import read_payouts
 from node.backoffice.payouts.work import find_destination
 from node.backoffice.payouts.writing import Ledger
+from node.client.json_values import from_hex
 from node.common.parsing import BadInput
 from node.common.rpc_errors import RpcFailure
 from node.gateway.directory_access import UNAVAILABLE, open_files
 from node.gateway.dispatch import Method
 from node.gateway.method_access import Access, Log
+from node.gateway.methods.directory import Digest
 from node.gateway.methods.param_types import Number, Params
 from node.gateway.methods.payouts import PayoutDetails, write_details
 from node.gateway.methods.proofs import RecordProofs, prove_reads
@@ -56,7 +58,8 @@ class PayoutCheckParams(Params):
     """A batch, and the file that is to be released for it."""
 
     batch: Number
-    data: Annotated[bytes, msgspec.Meta(max_length=FILE_BYTES_MAX)]
+    data: Annotated[bytes, msgspec.Meta(max_length=FILE_BYTES_MAX)] = b""
+    file: Digest | None = None
 
 
 class PayoutCheck(Form):
@@ -68,11 +71,16 @@ class PayoutCheck(Form):
 
 async def compare_file(call: Call, params: PayoutCheckParams) -> PayoutCheck:
     """Compare a file with a batch."""
+    data, officer = params.data, None if call.caller.proof is None else call.caller.proof.address
+    if params.file is not None:
+        data = call.service.statements.get(officer, from_hex(params.file, "file"))
+    if len(data) > FILE_BYTES_MAX:
+        raise RpcFailure("rpc.too_large", asked=len(data), unit="bytes", limit=FILE_BYTES_MAX)
     await call.service.directory.refresh()
     with open_files(call) as files:
         ledger = Ledger.of(files, call.now(), call.facts.genesis.utc_offset_seconds)
         try:
-            order = check_file(ledger, params.batch, params.data)
+            order = check_file(ledger, params.batch, data)
         except BadInput as problem:
             raise RpcFailure("payout.differs", detail=problem.why.without_stop()) from None
     return PayoutCheck(len(order.transfers), str(order.total))
@@ -98,8 +106,12 @@ METHODS: tuple[Method[Any], ...] = (
         PayoutCheck,
         "Compare a file for the bank with a batch that is recorded as sent.",
         compare_file,
-        (*UNAVAILABLE, "payout.differs"),
+        (*UNAVAILABLE, "payout.differs", "statement.no_upload"),
         access=Access(offices=BANKING, log=Log.ALWAYS),
-        param_texts={"batch": "number of the pay-out batch", "data": "the file, in base64"},
+        param_texts={
+            "batch": "number of the pay-out batch",
+            "data": "the file, in base64",
+            "file": "instead of data, the digest that bank_putFile has returned",
+        },
     ),
 )

@@ -16,8 +16,15 @@ from node.gateway.permissions.offices import BANKING, BOARD, BOOKKEEPER, MANAGER
 from node.gateway.schemas import Form
 from node.gateway.service import Call
 from protocol import codec
-from protocol.contracts.bank.payout_records import BATCH_PAYOUTS_MAX, PAYOUT_COUNTER, PayoutBatchState
+from protocol.contracts.bank.payout_records import (
+    BATCH_PAYOUTS_MAX,
+    BULK_PAYOUTS_MAX,
+    BULK_SPAN_MAX,
+    PAYOUT_COUNTER,
+    PayoutBatchState,
+)
 from protocol.contracts.bank.references import format_reference
+from protocol.contracts.bank.rules import BankRules
 from protocol.vm.contract import Versions
 
 
@@ -55,8 +62,18 @@ class PayoutLine(PayoutSummary):
     has_debit: bool
 
 
+class PayoutBatchPart(Form):
+    """A part of a bulk batch, to which officers can assign its share of the bank's debit."""
+
+    reference: str
+    total: str
+
+
 class PayoutOpenBatch(Form):
-    """A batch whose `state` is made, approved or sent. `approval` is there while it waits for one."""
+    """A batch whose `state` is made, approved or sent. `approval` is there while it waits for one.
+
+    Only a bulk batch has `parts`. `isBusy`: the chain is still approving or sending them.
+    """
 
     batch: int
     reference: str
@@ -65,6 +82,8 @@ class PayoutOpenBatch(Form):
     sent: int | None
     approval: PayoutApproval | None
     payouts: list[PayoutLine]
+    parts: list[PayoutBatchPart]
+    is_busy: bool
 
 
 class PayoutAccount(Form):
@@ -81,11 +100,16 @@ class PayoutAccount(Form):
 
 
 class PayoutWork(Form):
-    """The linked accounts, the number that the next batch gets, and the most pay-outs that it can have."""
+    """The linked accounts, the number that the next batch gets, and the most pay-outs that it can have.
+
+    A bulk batch can have `bulkMaximum`, among `bulkSpan` consecutive numbers; 0 if the rules have none.
+    """
 
     accounts: list[PayoutAccount]
     next_batch: int
     batch_maximum: int
+    bulk_maximum: int
+    bulk_span: int
 
 
 def _write_approval(call: Call, item: Item | None) -> PayoutApproval | None:
@@ -122,6 +146,8 @@ def _write_batch(call: Call, one: OpenBatch) -> PayoutOpenBatch:
         one.batch.sent or None,
         _write_approval(call, one.request),
         _write_lines(call, one.lines),
+        [PayoutBatchPart(format_reference("B", part), str(total)) for part, total in one.parts.items()],
+        one.is_busy,
     )
 
 
@@ -145,7 +171,9 @@ async def get_work(call: Call, params: NoParams) -> PayoutWork:
         files = call.service.directory.open_files(view)
         work = list_work(view, files, call.now(), call.facts.genesis.utc_offset_seconds)
         newest = PAYOUT_COUNTER.get_count(view, "batches")
-    return PayoutWork([_write_account(call, one) for one in work], newest + 1, BATCH_PAYOUTS_MAX)
+        bulk_maximum = BULK_PAYOUTS_MAX if BankRules.after(view).bulk_payouts else 0
+    accounts = [_write_account(call, one) for one in work]
+    return PayoutWork(accounts, newest + 1, BATCH_PAYOUTS_MAX, bulk_maximum, BULK_SPAN_MAX)
 
 
 class PayoutFileParams(Params):

@@ -1,6 +1,7 @@
 """Pay-outs from the terminal, each person at their own home: from a destination to the bank's file."""
 
 import json
+from types import SimpleNamespace
 
 import pytest
 
@@ -84,6 +85,39 @@ def test_from_the_request_to_the_statement(town, tmp_path):
     assert "No pay-out is under way" in town.ok("m6", "bank payout")
     stored = b"".join(path.read_bytes() for path in town.chain.path.rglob("*") if path.is_file())
     assert not [secret for secret in (IBAN, "00112233", "Otieno") if secret.encode() in stored]
+
+
+def shrink_batches(monkeypatch):
+    """Let two pay-outs need a bulk batch."""
+    for module in ("protocol.contracts.bank.payout_batches", "node.gateway.methods.staff.payouts"):
+        monkeypatch.setattr(f"{module}.BATCH_PAYOUTS_MAX", 1)
+
+
+def test_a_bulk_batch_has_one_approval_and_one_file(town, tmp_path, monkeypatch):
+    shrink_batches(monkeypatch)
+    monkeypatch.setattr(
+        "node.cli.member.payouts.time",
+        SimpleNamespace(monotonic=lambda: 0, sleep=lambda _: town.coop.wait(1)),
+    )
+    approve_two(town)
+    town.coop.wait(1)
+    town.ok("m6", f"{WRITE} a.xml")
+    written = (tmp_path / "a.xml").read_bytes()
+    load_schema("09").validate(written.decode())
+    assert (find(written, "MsgId"), find(written, "InstdAmt")) == (["RF06B0000001"], ["400.00", "300.00"])
+    assert "pay-outs: 2, total: 700.00" in town.ok("m1", "bank payout check a.xml")
+    town.ok("m6", f"{WRITE} a.csv --format csv")
+    assert "RF06B0000001; pay-outs: 2" in town.ok("m1", "bank payout check a.csv")
+    assert "no approved batch" in refused(town, "m6", "--yes bank payout write 2 --format csv --out part.csv")
+    assert "Part RF76B0000002: 400.00" in town.ok("m6", "bank payout")
+
+    day, balance = format_day(town.coop.today), books(town.coop) // 100 - 700
+    statement = f"Date,Description,Amount,Balance\n{day},RF06B0000001,-700.00,{balance}.00"
+    (tmp_path / "day.csv").write_text(statement, encoding="utf-8")
+    town.run("m6", f"--yes bank import main day.csv --currency KES --until {day}")
+    (filed,) = town.coop.ask("controls", "requests", None)
+    town.ok("m1", f"--yes bank approve {filed.request} day.csv --currency KES")
+    assert (states(town.coop, 1, 2), open_items(town.coop)) == (["paid", "paid"], {})
 
 
 def test_details_that_the_member_has_not_signed_are_never_written(town, tmp_path):

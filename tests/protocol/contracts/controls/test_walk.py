@@ -117,6 +117,7 @@ WITHOUT_EXAMPLE = {
     "bank.withdraw_entry": "as bank.assign",
     "bank.move_entry": "as bank.assign",
     "bank.reopen": "as bank.assign",
+    "bank.make_bulk_payout_batch": "as bank.assign",
     "bank.make_payout_batch": "as bank.assign",
     "bank.approve_payout_batch": "as bank.assign",
     "bank.send_payout_batch": "as bank.assign",

@@ -4,10 +4,9 @@ import { h } from '../../dom.js';
 import { t } from '../../i18n.js';
 import { price } from '../../money.js';
 import { Refused, call } from '../../rpc.js';
-import { toBase64 } from '../actions/documents.js';
-import { dropZone } from './upload.js';
+import { dropZone, uploadFile } from './upload.js';
 
-const FILE_BYTES_MAX = 256 * 1024;
+const FILE_BYTES_MAX = 8 * 1024 * 1024;
 
 /** @param {{batch: number, reference: string}} batch */
 export function checkButton({ batch, reference }) {
@@ -15,7 +14,7 @@ export function checkButton({ batch, reference }) {
   /** @param {File[]} files */
   async function compare([file]) {
     if (file.size > FILE_BYTES_MAX) throw new Refused('payouts.fileSize');
-    const { count, total } = await call('payout_checkFile', { batch, data: await toBase64(file) });
+    const { count, total } = await call('payout_checkFile', { batch, file: await uploadFile(file) });
     const said = t('payouts.check.agrees', { name: file.name, reference, count, sum: price(total) });
     openSheet(title, () => [h('p', { role: 'status' }, said), button(t('back'), closeSheet)]);
   }

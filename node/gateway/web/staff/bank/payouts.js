@@ -8,7 +8,7 @@ import { encodeProgram } from '../../methods/programs.js';
 import { price, symbol, total } from '../../money.js';
 import { hint } from '../../parts.js';
 import { sayDestination } from '../../payouts/forms.js';
-import { ask, call } from '../../rpc.js';
+import { Refused, ask, call } from '../../rpc.js';
 import { sha256 } from '../../sha256.js';
 import { list } from '../list.js';
 import { badge, banner, panel } from '../parts.js';
@@ -18,6 +18,8 @@ import { checkButton } from './payout_check.js';
 
 const TONES = { requested: 'plain', approved: 'plain', sent: 'plain', unknown: 'warn', paid: 'good' };
 const TEXT_BYTES_MAX = 100;
+const SENDING_POLLS = 60;
+const POLL_MS = 2_000;
 
 export const load = () => ask({ work: ['payout_getWork'], versions: ['registry_versions'] });
 
@@ -62,14 +64,38 @@ export function lineList(id, title, lines) {
   ];
 }
 
+/** The oldest requests that can share a file, as many as one batch can have. */
+function selectRequests({ requests }, { batchMaximum, bulkMaximum, bulkSpan }) {
+  const sendable = requests.filter((one) => one.isReady);
+  const alike = sendable.filter((one) => one.isSepa === sendable[0].isSepa);
+  const bulk = alike.filter((one) => one.payout - alike[0].payout < bulkSpan).slice(0, bulkMaximum);
+  return bulk.length > batchMaximum ? bulk : alike.slice(0, batchMaximum);
+}
+
+/** The numbers of the pay-outs must ascend. @returns {import('../../calls.js').Call} */
+function makingOf({ account }, payouts, { batchMaximum }) {
+  if (payouts.length <= batchMaximum) return ['bank.make_payout_batch', { account, payouts }];
+  const first = payouts[0];
+  const selection = new Uint8Array(((payouts[payouts.length - 1] - first) >> 3) + 1);
+  for (const payout of payouts) selection[(payout - first) >> 3] |= 1 << ((payout - first) & 7);
+  return ['bank.make_bulk_payout_batch', { account, first, selection }];
+}
+
+/** A bulk batch counts as sent only some blocks after its transaction. */
+async function waitUntilSent({ batch, parts }) {
+  for (let polls = 0; parts.length && !(await call('bank_payoutBatch', { batch })).sent; polls++) {
+    if (polls === SENDING_POLLS) throw new Refused('payouts.busy');
+    await new Promise((resume) => setTimeout(resume, POLL_MS));
+  }
+}
+
 function requestsPanel(account, { work, versions }) {
-  const sendable = account.requests.filter((one) => one.isReady);
-  const ready = sendable.filter((one) => one.isSepa === sendable[0].isSepa).slice(0, work.batchMaximum);
+  const ready = selectRequests(account, work);
   const sum = total(ready.map((one) => one.amount));
   const make = () => {
     const program = encodeProgram([approvalOf(account, work.nextBatch, sum)], versions);
     const calls = [
-      ['bank.make_payout_batch', { account: account.account, payouts: ready.map((one) => one.payout) }],
+      makingOf(account, ready.map((one) => one.payout), work),
       ['controls.request', { program, asFoundingBoard: false }],
     ];
     return act(calls, slipOf('make', { n: ready.length, sum: price(sum), account: account.name }));
@@ -106,7 +132,8 @@ function fileButton(account, batch) {
     const file = await fetchFile();
     if (file.content !== null) return save(file);
     const slip = slipOf('send', { reference: batch.reference, n: file.count, sum: price(file.total) });
-    await act([['bank.send_payout_batch', { batch: batch.batch }]], { ...slip, finish: () => fetchFile().then(save) });
+    const finish = () => waitUntilSent(batch).then(fetchFile).then(save);
+    await act([['bank.send_payout_batch', { batch: batch.batch }]], { ...slip, finish });
   };
   return askButton(t(batch.sent ? 'payouts.again' : 'payouts.send'), fields, submit, batch.sent ? 'quiet' : 'main');
 }
@@ -115,7 +142,7 @@ function batchButton(account, batch) {
   const { approval, reference, payouts } = batch;
   if (!approval) {
     const isWritable = !batch.sent || payouts.every((one) => ['sent', 'unknown'].includes(one.state));
-    return mayPrepare() && isWritable && fileButton(account, batch);
+    return mayPrepare() && isWritable && !batch.isBusy && fileButton(account, batch);
   }
   const slip = slipOf('approve', { reference, n: payouts.length, sum: price(batch.total), account: account.name });
   const reject = () => act([['controls.reject', { request: approval.request }]], slipOf('reject', { reference }));
@@ -133,7 +160,7 @@ function batchPanel(account, batch) {
   return panel(
     title,
     batchButton(account, batch),
-    h('p', t(`payouts.batch.${batch.state}`, gaps)),
+    h('p', t(`payouts.batch.${batch.isBusy ? 'busy' : batch.state}`, gaps)),
     lineList(`batch-${batch.batch}`, title, batch.payouts),
     batch.sent && checkButton(batch),
   );

@@ -12,12 +12,11 @@ from node.backoffice.bank.pieces import Piece
 from node.backoffice.bank.posted import find_entry, list_standing
 from node.backoffice.bank.posting_order import SAVING_KINDS
 from node.backoffice.bank.targets import SUSPENSE, find_holder
-from node.backoffice.payouts.bulk import list_part_numbers
 from protocol.contracts.bank.corrections import is_standing
 from protocol.contracts.bank.keys import key_by_receipt, walk_positions, walk_successors
 from protocol.contracts.bank.payout_debits import list_batch_debits
 from protocol.contracts.bank.payout_entries import may_fit
-from protocol.contracts.bank.payout_records import PAYOUT_BATCHES, list_under_way
+from protocol.contracts.bank.payout_records import PAYOUT_BATCHES, list_part_numbers, list_under_way
 from protocol.contracts.bank.payroll_records import REMITTANCES, REVERSIBLE
 from protocol.contracts.bank.records import (
     ENTRIES,

@@ -2,15 +2,9 @@
 
 from collections.abc import Sequence
 
-from protocol.contracts.bank.payout_records import PayoutBatch, get_bulk, get_payout_batch
+from protocol.contracts.bank.payout_records import PayoutBatch, get_payout_batch, list_part_numbers
 from protocol.vm.records import replace
 from protocol.vm.view import View
-
-
-def list_part_numbers(view: View, number: int) -> range:
-    """List the numbers of the parts of a batch. An ordinary one has none."""
-    count = get_bulk(view, number).parts if get_payout_batch(view, number).is_bulk else 0
-    return range(number + 1, number + 1 + count)
 
 
 def read_whole_batch(view: View, number: int) -> PayoutBatch:

@@ -6,7 +6,7 @@ from typing import Any, NamedTuple
 
 import msgspec
 
-from node.backoffice.payouts.bulk import list_part_numbers, read_whole_batch
+from node.backoffice.payouts.bulk import read_whole_batch
 from node.backoffice.payouts.work import is_signed_for
 from node.backoffice.payouts.writing import Ledger
 from node.client.context import Context
@@ -20,6 +20,7 @@ from protocol.contracts.bank.payout_records import (
     PayoutState,
     get_payout,
     get_payout_batch,
+    list_part_numbers,
 )
 from protocol.contracts.bank.records import get_linked
 from protocol.contracts.bank.references import format_reference

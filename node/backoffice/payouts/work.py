@@ -7,7 +7,7 @@ from typing import Any
 
 from node.backoffice.controls.queue import Item, read_request
 from node.backoffice.directory.reading import Files
-from node.backoffice.payouts.bulk import list_part_numbers, read_whole_batch
+from node.backoffice.payouts.bulk import read_whole_batch
 from node.backoffice.payouts.schemes import find_payout_obstacle, is_sepa
 from node.client.destinations import Destination
 from node.common.journal.model import Asset
@@ -26,6 +26,7 @@ from protocol.contracts.bank.payout_records import (
     get_bulk,
     get_payout,
     get_payout_batch,
+    list_part_numbers,
     list_under_way,
 )
 from protocol.contracts.bank.payouts import is_payable

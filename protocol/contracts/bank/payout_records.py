@@ -201,6 +201,12 @@ def get_bulk(view: View, number: int) -> BulkBatch:
     return BULK_BATCHES.need(view, BULK_BATCHES.key(number), PayoutError.NO_PAYOUT, "bank.bulk_batch", number)
 
 
+def list_part_numbers(view: View, number: int) -> range:
+    """List the numbers of the parts of a batch. An ordinary one has none."""
+    count = get_bulk(view, number).parts if get_payout_batch(view, number).is_bulk else 0
+    return range(number + 1, number + 1 + count)
+
+
 def find_whole_batch(view: View, number: int) -> int:
     """Return the bulk batch of which a batch is a part, or else that batch itself. It counts no gas."""
     while (

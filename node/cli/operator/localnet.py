@@ -81,19 +81,11 @@ def up(
         form: Founding form whose rules the co-op begins with. Form 1 has no internal control.
         credentials: Make the gateways ask for credentials, as those of a real co-op do.
     """
-    if raft and bft:
-        raise Failure(
-            NO_CLUSTER_MADE,
-            _("a chain starts with one consensus engine, but both --raft and --bft were given."),
-            _("omit one of them"),
-            "cli.usage",
-            Exit.USAGE,
-        )
+    engine = _choose_engine(raft=raft, bft=bft)
     home = localnet_home()
     is_new = not (home / STATE_FILE).exists()
     began = time.monotonic()
     if is_new:
-        engine = EngineKind.BFT if bft else EngineKind.RAFT
         count = nodes or (BFT_VALIDATORS_MIN if bft else RAFT_NODES)
         begin = _parse_founding_ms(founded)
         net = LocalNet.create(
@@ -126,6 +118,18 @@ def up(
     except BaseException:
         net.stop()
         raise
+
+
+def _choose_engine(*, raft: bool, bft: bool) -> EngineKind:
+    if raft and bft:
+        raise Failure(
+            NO_CLUSTER_MADE,
+            _("a chain starts with one consensus engine, but both --raft and --bft were given."),
+            _("omit one of them"),
+            "cli.usage",
+            Exit.USAGE,
+        )
+    return EngineKind.BFT if bft else EngineKind.RAFT
 
 
 @localnet_app.command

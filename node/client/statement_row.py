@@ -4,8 +4,8 @@ from dataclasses import dataclass
 from typing import Self
 
 from node.common.journal.memo_text import format_memo
-from node.common.journal.postings import Posting, owner_of
-from protocol.contracts.ledger.chart import PostingCode
+from node.common.journal.postings import Posting, class_of, owner_of
+from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.types import Address
 
 
@@ -19,12 +19,14 @@ class StatementRow:
         height: The height of its block.
         amount: In minor units. It is positive for money that came in, and negative for money that went out.
         balance: The balance after it.
-        code: Its posting code, which is 1606 for a payment from one account to another.
-        counterparty: The payer or the payee of a payment. It is None for any other entry, and for the
-            payer's own entry of a list or of `Account.pay`.
+        code: Its posting code, which is 1606 for a payment from one account to another, and 3422 for the
+            reversal of a transfer that was made at the counter.
+        counterparty: The other account of a payment or of its reversal. It is None for any other entry, and
+            for the payer's own entry of a list or of `Account.pay`.
         reference: The reference of `Account.pay`, of a list or of a slip, or empty.
-        memo: The memo of a transfer, or empty. A private one is 0x-hex. A gateway can withhold a memo, but
-            cannot change or invent one.
+        memo: The memo of a transfer, or empty. A private one is 0x-hex. It is also empty if its transaction
+            concerns other members, whose receipt would be needed to verify it. A gateway can withhold a memo,
+            but cannot change or invent one.
     """
 
     sequence: int
@@ -39,7 +41,9 @@ class StatementRow:
 
     @classmethod
     def _of(cls, posting: Posting) -> Self:
-        is_named = posting.code == PostingCode.PAYMENT and not posting.is_list_total
+        is_named = (posting.code == PostingCode.PAYMENT and not posting.is_list_total) or (
+            posting.code == PostingCode.TRANSFER_REVERSED and class_of(posting.contra) == Chart.FREE_BALANCE
+        )
         return cls(
             posting.sequence,
             posting.time,

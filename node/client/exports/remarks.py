@@ -8,11 +8,11 @@ from itertools import groupby
 from operator import attrgetter
 from typing import Final
 
-from node.common.journal.postings import Posting, asset_of, owner_of
+from node.common.journal.postings import Posting, asset_of, class_of, owner_of
 from protocol.chain.receipt import Receipt, decode_receipt
 from protocol.codec import Value
 from protocol.contracts.assets.payments import Transferred
-from protocol.contracts.ledger.chart import PostingCode
+from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.contracts.lending.events import Reversed
 from protocol.contracts.treasury.value_dates import find_value_day
 from protocol.vm.view import View
@@ -68,7 +68,8 @@ def _read_receipt(postings: list[Posting], receipt: Receipt) -> Iterator[Posting
         waiting = memos[
             owner_of(posting.debit), owner_of(posting.credit), asset_of(posting.account), posting.amount
         ]
-        if posting.code == PostingCode.PAYMENT and waiting and (memo := waiting.popleft()):
+        is_transfer = posting.code == PostingCode.PAYMENT and class_of(posting.contra) != Chart.CLEARING
+        if is_transfer and waiting and (memo := waiting.popleft()):
             yield replace(posting, memo=memo, receipt_id=receipt.tx_id)
         elif posting.code == PostingCode.LOAN_MOVED and int.from_bytes(posting.ref, "big") in reversed_loans:
             yield replace(posting, is_reversal=True, receipt_id=receipt.tx_id)

@@ -2,9 +2,14 @@
 
 import pytest
 
-from node.client import Failure
-from tests.node.client.test_client import BO, CY, balance
+from node.client import Client, Failure
+from protocol.vm.program import acted_by
+from tests.node.cli.member.founded_shell import key_of
+from tests.node.client.test_client import BO, CY, URL, balance
 from tests.node.client.test_payments import connect, refusal_of
+from tests.protocol.contracts.controls.letters import give_letter
+from tests.protocol.founded import c
+from tests.protocol.ledger_world import person
 
 
 def transfer(payer, amount, memo=None):
@@ -35,6 +40,39 @@ def test_every_method_gives_one_form_and_every_entry_is_a_place_to_resume(typed,
     assert seen[-1].balance == balance(bo) == sum(row.amount for row in bo.follow(wait=False))
     for at, row in enumerate(seen, 1):
         assert list(bo.follow(row.sequence, wait=False)) == seen[at:]
+
+
+def test_a_payment_of_a_list_does_not_take_the_memo_of_an_equal_transfer(typed):
+    ada, bo = connect(), connect("bo")
+    last, rows = last_of(bo), [{"to": BO, "amount": 10}]
+    listed = ada.build_call("assets.pay_list", asset=1, payments=rows, ref="INV-1", paid_before=0)
+    ada.prepare(listed, transfer(ada, 10, "INV-2")).submit()
+    seen = [(row.reference, row.memo) for row in bo.follow(last, wait=False)]
+    assert seen == [("INV-1", ""), ("", "INV-2")]
+
+
+def test_a_memo_is_left_out_if_its_receipt_shows_other_members(typed):
+    ada, bo = connect(), connect("bo")
+    last, other = last_of(bo), ada.build_call("assets.transfer", to=CY, asset=1, amount=5)
+    ada.prepare(transfer(ada, 10, "INV-1"), other).submit()
+    (row,) = bo.follow(last, wait=False)
+    (told,) = bo.call("member_getStatement", address=BO, first=row.sequence)["rows"]
+    assert (row.amount, row.memo, told["memo"]) == (10, "", "INV-1")
+
+
+def test_the_reversal_of_a_transfer_at_the_counter_names_the_other_member(town):
+    coop, payer, shop = town.coop, person("m4"), Client.connect(URL).account(key_of("m5"))
+    last, before, letter = last_of(shop), balance(shop), give_letter(coop, payer)
+    people = sorted((letter, coop.till), key=lambda one: one.address)
+    own = people.index(letter)
+    calls = (
+        acted_by(own, c("assets.transfer", payer, shop.address, 1, 2_500, b"INV-1")),
+        acted_by(1 - own, c("teller.issue_receipt", coop.till, payer, 1)),
+    )
+    receipt = coop.run(coop.tx(*calls, actors=people, payer=1 - own, gas=300_000)).receipts[0].results[-1]
+    coop.checked(coop.till, c("teller.reverse", coop.till, 1, receipt, "The wrong shop"))
+    seen = [(row.code, row.amount, row.counterparty) for row in shop.follow(last, wait=False)]
+    assert seen == [(1606, 2_500, payer.address), (3422, -2_500, payer.address)] and balance(shop) == before
 
 
 def test_it_waits_through_an_outage_and_a_gateway_that_is_behind(two, monkeypatch):

@@ -15,6 +15,7 @@ from node.client.named_calls import bad_argument, convert_argument
 from node.client.outbox import Unanswered
 from node.client.reader import Reader, fetch_success
 from node.client.receipt import Receipt
+from node.client.rpc import NOT_YOURS, WRONG_KEY
 from node.client.submit import resend
 from node.client.transactions import read_time
 from node.common.failure import Exit, Failure, mark_unknown
@@ -25,13 +26,17 @@ from protocol.codec import Value
 from protocol.contracts.assets.pay_list import pay_list
 from protocol.contracts.assets.payments import Payment
 from protocol.contracts.ledger.accounts import REF_BYTES_MAX, Side
-from protocol.contracts.ledger.chart import Chart
+from protocol.contracts.ledger.chart import Chart, PostingCode
 from protocol.errors import Rejected
 from protocol.params import QUERY_ITEMS_MAX
 from protocol.types import Address
 from protocol.vm.kinds import ADDRESS, ASSET, POSITIVE
 
 LIST_PAID: Final = "assets.list_paid"
+_CHECKED_AFTER_REFERENCE: Final = ("ledger.", "assets.payee")
+"""How the rules begin whose refusal shows that the reference is unused."""
+_LIST_TOTAL: Final = (PostingCode.PAYMENT, Chart.CLEARING, Side.DEBIT)
+"""The code, the other account and the side of the payer's entry. A pay-out differs only in its code."""
 
 Submit: TypeAlias = Callable[[Value], Receipt]
 """Prepares a call as the payer, signs it and submits it."""
@@ -81,7 +86,7 @@ def make_order(
     """
     if not _is_reference(reference):
         why = _(
-            "{value} is not printable text of 1 to {most} bytes",
+            "{value} is not printable text of 1 to {most} bytes without a space at either end",
             value=ascii(reference)[:80],
             most=REF_BYTES_MAX,
         )
@@ -94,7 +99,8 @@ def make_order(
 
 
 def _is_reference(text: object) -> bool:
-    is_printable = isinstance(text, str) and text.isprintable() and not text.isspace()
+    """A space at either end is refused, because nobody sees that it makes another reference."""
+    is_printable = isinstance(text, str) and text.isprintable() and text == text.strip()
     return is_printable and 0 < len(str(text).encode()) <= REF_BYTES_MAX
 
 
@@ -154,31 +160,37 @@ class Payments:
     def _find_after(self, refusal: Refused, order: Order) -> Receipt | None:
         """Return the receipt of the first payment, if a refused attempt was a repeat.
 
-        The ledger's rules are checked after the reference, so their refusal shows that it is unused. Any
-        other, such as a lack of gas or a pause, can also meet a payment that has been made.
+        A refusal such as a lack of gas or a pause can also meet a payment that has been made. It stands only
+        if the whole statement shows none.
         """
-        if (refusal.rule or "").startswith("ledger."):
+        if (refusal.rule or "").startswith(_CHECKED_AFTER_REFERENCE):
             return None
         try:
             place = self._find_place(order)
+            if place is None and refusal.slug != LIST_PAID and self._has_read_all(order):
+                return None
         except Failure as failure:
-            if refusal.slug == LIST_PAID:
-                mark_unknown(failure)
-            elif failure.exit_code is not Exit.UNREACHABLE:
+            if refusal.slug != LIST_PAID and failure.slug in (NOT_YOURS, WRONG_KEY):
                 return None  # The statement is closed to this key, and the refusal says why.
+            mark_unknown(failure)
             raise
-        if place is None and refusal.slug != LIST_PAID:
-            return None
         found = None if place is None else self._fetch(order, *place)
         if found is None:
             self._places.clear()
             self._read.clear()
             self._context.rpc.switch_gateway()
-            raise _receipt_missing(order)
+            raise _receipt_missing(order) if refusal.slug == LIST_PAID else _leave_undecided(refusal)
         signed, receipt = found
         if not order.is_made_by(signed):
             raise _reference_used(order, signed)
         return receipt
+
+    def _has_read_all(self, order: Order) -> bool:
+        """Return whether the search has reached the first entry. A node lacks those before its snapshot."""
+        if (order.asset, 1) in self._read:
+            return True
+        page = self._reader.call("member_getStatement", address=order.payer, asset=order.asset, limit=1)
+        return not page["rowsTotal"]
 
     def _find_place(self, order: Order) -> tuple[int, int] | None:
         """Return the height and the index of the transaction that has used a reference, newest first."""
@@ -191,7 +203,7 @@ class Payments:
                 return None
             for row in rows:
                 self._read.add((asset, row["sequence"]))
-                if (row["contraClass"], row["side"]) == (Chart.CLEARING, Side.DEBIT):
+                if (row["code"], row["contraClass"], row["side"]) == _LIST_TOTAL:
                     place = int(row["height"]), int(row["index"])
                     self._places.setdefault((asset, from_hex(row["ref"]).rstrip(b"\0")), place)
             before = rows[-1]["sequence"]
@@ -223,6 +235,13 @@ def _reference_used(order: Order, signed: SignedTransaction) -> Refused:
     )
     do = _("check that payment; a new payment needs a new reference")
     return Refused(Failure(_("This payment was not made."), why, do, "payment.reference_used"))
+
+
+def _leave_undecided(refusal: Refused) -> Failure:
+    """Return a refusal as a failure that does not deny an earlier payment."""
+    return Failure(
+        refusal.what, refusal.why, refusal.do, refusal.label, Exit.UNKNOWN, is_applied_unknown=True
+    )
 
 
 def _receipt_missing(order: Order) -> Failure:

@@ -4,6 +4,7 @@ import pytest
 
 from node.client import Client, Failure, OutcomeUnknown, Refused
 from node.client.transactions import EXPIRY_SECONDS
+from node.common.failure import failure_of_rpc
 from node.devtools.localnet.demo_genesis import demo_address, demo_key
 from protocol.addresses import format_address
 from protocol.contracts.ledger.accounts import REF_BYTES_MAX
@@ -81,6 +82,39 @@ def test_a_repeat_succeeds_when_the_payer_can_send_nothing(typed, monkeypatch):
     assert ada.pay(BO, 400, reference="INV-1").tx_id == first.tx_id
     refusal = refusal_of(lambda: ada.pay(BO, 400, reference="INV-2"))
     assert isinstance(refusal, Refused) and "gas" in refusal.slug
+
+
+@pytest.mark.parametrize("obstacle", ["rate limit", "recent entries only", "no entries"])
+def test_a_paid_invoice_is_not_refused_when_the_search_for_it_fails(typed, monkeypatch, obstacle):
+    ada = connect()
+    first, query = ada.pay(BO, 400, reference="INV-1"), ada.query
+    second = ada.pay(BO, 400, reference="INV-2")
+
+    def search(method, **params):
+        if method != "assets_statement":
+            return query(method, **params)
+        if obstacle == "rate limit":
+            raise failure_of_rpc({"data": {"slug": "rpc.rate"}}, "en")
+        oldest = second.height + (obstacle == "no entries")  # The node began from a snapshot.
+        return [row for row in query(method, **params) if row["height"] >= oldest]
+
+    with monkeypatch.context() as patch:
+        patch.setattr(ada, "query", search)
+        unknown_payee = refusal_of(lambda: ada.pay(bytes(range(20)), 400, reference="INV-3"))
+        assert isinstance(unknown_payee, Refused) and unknown_payee.rule == "assets.payee"
+        patch.setattr("node.client.gas.GasTerms.trial_gas", 10)
+        failure = refusal_of(lambda: ada.pay(BO, 400, reference="INV-1"))
+    assert not isinstance(failure, Refused) and failure.is_applied_unknown
+    assert ada.pay(BO, 400, reference="INV-1").tx_id == first.tx_id
+
+
+def test_an_account_without_entries_gets_a_plain_refusal(typed):
+    for payer, asset, slug in (
+        (connect("a newcomer"), 1, "ledger.no_account"),
+        (connect(), 9, "ledger.asset"),
+    ):
+        refusal = refusal_of(lambda: payer.pay(BO, 400, reference="INV-1", asset=asset))  # noqa: B023
+        assert isinstance(refusal, Refused) and refusal.slug == slug
 
 
 @pytest.mark.parametrize("keeps_outbox", [True, False])
@@ -164,7 +198,18 @@ def test_repeats_search_the_statement_page_by_page_and_only_once(two, monkeypatc
 def test_bad_values_are_refused_before_anything_is_signed(typed):
     ada, good = connect(), {"payee": BO, "amount": 1, "reference": "x" * REF_BYTES_MAX}
     bad = {
-        "reference": ["", " ", "x" * (REF_BYTES_MAX + 1), "发票发票发票", "a\0", "\ud800", b"a", None],
+        "reference": [
+            "",
+            " ",
+            "x" * (REF_BYTES_MAX + 1),
+            "发票发票发票",
+            "a\0",
+            "\ud800",
+            b"a",
+            None,
+            "a ",
+            " a",
+        ],
         "amount": [0, -1, 25.0, "25", True, 1 << 70],
         "payee": ["bo", format_address(demo_address("bo")), BO[:19], None],
         "asset": ["CNY"],

@@ -7,6 +7,7 @@ import pytest
 
 from node.backoffice.payouts.checking import _SHOWN_CHARS_MAX, FILE_BYTES_MAX
 from node.backoffice.payouts.orders import TOWN_CHARS_MAX
+from node.client import Client
 from node.client.destinations import Destination, write_destinations
 from node.client.directory_calls import read_calls
 from node.common.failure import Failure, slug_of
@@ -17,6 +18,7 @@ from protocol.contracts.bank.rules import BankRules
 from protocol.contracts.charging.records import Occasion, Price
 from protocol.contracts.ledger.chart import Chart
 from tests.node.backoffice.payouts.test_payout_files import SWISS, TURKISH, find, load_schema
+from tests.node.cli.member.founded_shell import key_of
 from tests.node.cli.member.payout_town import IBAN, found_paying, open_paying
 from tests.protocol.contracts.bank.banked import NUMBER, books, import_rows, link, open_items, row
 from tests.protocol.contracts.bank.paying_out import money, states, to_batch
@@ -85,6 +87,19 @@ def test_from_the_request_to_the_statement(town, tmp_path):
     assert "No pay-out is under way" in town.ok("m6", "bank payout")
     stored = b"".join(path.read_bytes() for path in town.chain.path.rglob("*") if path.is_file())
     assert not [secret for secret in (IBAN, "00112233", "Otieno") if secret.encode() in stored]
+
+
+def test_a_payout_is_not_taken_for_the_payment_that_has_its_reference(town):
+    payer, payee = Client.connect("http://localhost:1").account(key_of("m5")), person("m4").address
+    first = payer.pay(payee, 2_500, reference="RF60P0000002")
+    approve_two(town)
+    town.ok("m6", f"{WRITE} a.xml")
+    import_rows(town.coop, [row(town.coop, -700_00, to_batch(1))])
+    assert [one.amount for one in payer.follow(wait=False) if one.reference == "RF60P0000002"] == [
+        -2_500,
+        -300_00,
+    ]
+    assert payer.pay(payee, 2_500, reference="RF60P0000002").tx_id == first.tx_id
 
 
 def shrink_batches(monkeypatch):

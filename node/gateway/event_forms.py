@@ -65,9 +65,16 @@ class JobEvent(Form, tag="job"):
 
 
 class PostingEvent(Form, tag="posting"):
-    """Entries from work for many members, such as a bank statement, whose receipt is not the account's."""
+    """Entries from work for many members, such as a bank statement, whose receipt is not the account's.
 
+    It has every field that transactions and jobs share, for programs that do not look at `type`.
+    """
+
+    id: str
     index: int
+    ok: bool
+    code: int
+    events: list[EventForm]
     rows: list[AccountRow]
 
 

@@ -329,10 +329,18 @@ def _account_events(call: Call, topic: Topic, after: Cursor, viewer: Address | N
         if (event is None and not rows) or not topic.admits(contracts):
             yield cursor, None
         elif event is None:
-            yield cursor, PostingEvent(cursor.index, write_rows(call, rows))
+            yield cursor, _posting_event(call, cursor, rows)
         else:
             event.rows = write_rows(call, rows)
             yield cursor, event
+
+
+def _posting_event(call: Call, cursor: Cursor, rows: list[Row]) -> PostingEvent:
+    is_job = cursor.index >= JOB_INDEX_FIRST
+    ids = call.store.run_ids(cursor.height) if is_job else call.store.tx_ids(cursor.height)
+    # What a block does by itself has the index 0, also if the block has no transaction.
+    posted_by = to_hex(ids[cursor.index % JOB_INDEX_FIRST] if ids else bytes(32))
+    return PostingEvent(posted_by, cursor.index, ok=True, code=0, events=[], rows=write_rows(call, rows))
 
 
 class _Stop(NamedTuple):

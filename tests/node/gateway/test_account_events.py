@@ -101,7 +101,12 @@ def test_money_from_a_bank_statement_is_an_event_that_shows_nobody_else(april):
     paying = [(2, amount, format_reference("M", number)) for amount, number in (("30.00", 11), ("7.00", 13))]
     post(april, write_table("noon.csv", *paying))
     (event,) = read(member, topic, cursor)
-    assert event == {"type": "posting", "index": event["index"], "rows": list_statement(member)[before:]}
+    assert event["rows"] == list_statement(member)[before:]
+    assert (event["type"], event["ok"], event["code"], event["events"]) == ("posting", True, 0, [])
+    (work,) = [
+        one for one in read(Client.connect(URL, token="token"), "txs", cursor) if one["id"] == event["id"]
+    ]
+    assert work["index"] == event["index"]
     assert [row["amount"] for row in event["rows"] if row["side"] == "credit"] == ["3000"]
     assert april.address(name_of(13)) not in str(event)
     assert read(Client.connect(URL, token="token"), topic, cursor) == [event]

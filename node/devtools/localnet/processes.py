@@ -160,8 +160,12 @@ def resident_bytes(process: Started) -> int:
 
 
 def _began(pid: int) -> int | None:
+    """Return when a process began, or None if it has ended.
+
+    It is shown as a zombie once its first thread has ended, but holds its ports until the last one has.
+    """
     fields = _stat(pid)
-    return None if fields is None or fields[0] == "Z" else int(fields[19])
+    return None if fields is None or (fields[0] == "Z" and int(fields[17]) <= 1) else int(fields[19])
 
 
 def _state(pid: int) -> str:

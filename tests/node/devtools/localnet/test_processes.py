@@ -3,13 +3,15 @@
 import os
 import signal
 import socket
+import subprocess
+import sys
 import time
 from pathlib import Path
 
 import pytest
 
 from node.common.errors import OperationError
-from node.devtools.localnet import cluster
+from node.devtools.localnet import cluster, processes
 from node.devtools.localnet.cluster import PORT_MAX, PORT_STEP, LocalNet, find_ports, is_free
 from node.devtools.localnet.processes import (
     Started,
@@ -22,7 +24,7 @@ from node.devtools.localnet.processes import (
     stop_all,
     wait_gone,
 )
-from tests.cluster.real_cluster import own_port
+from tests.cluster.real_cluster import own_port, wait_until
 from tests.patience import PATIENCE_SECONDS
 
 
@@ -105,3 +107,17 @@ def test_a_cluster_is_made_once_and_found_again(tmp_path: Path) -> None:
         assert refused.value.slug == slug
     found.clean()
     assert not (tmp_path / "ln").exists()
+
+
+def test_a_process_is_alive_until_its_last_thread_has_ended():
+    code = (
+        "import ctypes, os, threading\n"
+        "threading.Thread(target=lambda: (os.read(0, 1), os._exit(0))).start()\n"
+        "ctypes.CDLL(None).pthread_exit(None)"
+    )
+    with subprocess.Popen([sys.executable, "-c", code], stdin=subprocess.PIPE) as child:
+        began = int(processes._stat(child.pid)[19])
+        wait_until(lambda: processes._state(child.pid) == "Z", "the main thread to end")
+        assert is_alive(Started(child.pid, began))
+        child.stdin.close()
+        assert wait_gone([Started(child.pid, began)], PATIENCE_SECONDS)

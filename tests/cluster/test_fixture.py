@@ -102,11 +102,13 @@ def test_the_load_generator_shows_the_operators_token(start_cluster):
 
 
 SAMPLE = """
+import signal
 import sys
 from node.devtools.localnet import faults
 from node.devtools.localnet.cluster import LocalNet
 
 pytest_plugins = ["node.testing"]
+signal.signal(signal.SIGINT, signal.default_int_handler)  # A run in the background inherits an ignored one.
 
 def test_it(start_cluster):
     cluster = start_cluster(nodes=1)

@@ -39,7 +39,7 @@ def test_a_backup_between_restore_and_unseal_loses_nothing(tmp_path):
         wait_until(lambda: coop.attempt(search).stdout.count("Example") == 3, "the names are back", 1)
 
         assert coop.read("coopd --home node --json backup run backup")["missing"] == []
-        successors = set(sealed.iterdir())
+        successors = set(sealed.iterdir()) - {sealed / "attachments"}
         assert len(successors) == 2 and successors.isdisjoint(originals)
 
 

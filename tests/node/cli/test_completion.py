@@ -12,7 +12,12 @@ ASK = '. "$1"; shift; COMP_WORDS=("$@"); COMP_CWORD=$(($# - 1)); "_$1"; echo "${
 @pytest.mark.parametrize(
     ("program", "module", "typed", "completed"),
     [
-        ("coopd", "node.__main__", ["backup", ""], {"run", "key", "verify", "restore", "unseal"}),
+        (
+            "coopd",
+            "node.__main__",
+            ["backup", ""],
+            {"run", "key", "verify", "restore", "restore-history", "unseal"},
+        ),
         ("coop", "node.cli.coop", ["pay", "--mem"], {"--memo"}),
     ],
 )

@@ -282,4 +282,4 @@ def test_the_public_names_are_released_and_the_manual_lists_the_public_modules()
     assert "python node.client.Refused.limit" in released
     table = PAGE.read_text().partition("| purpose |")[2]
     plugins = {"protocol.plugin.v1", "protocol.plugin.v2", "node.plugins.kit"}
-    assert set(re.findall(r"`(\w+\.[\w.]+)`", table)) == {"node.client", *plugins, *OPEN}
+    assert set(re.findall(r"`(\w+\.[\w.]+)`", table)) == {"node.client", "node.testing", *plugins, *OPEN}

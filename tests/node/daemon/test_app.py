@@ -635,6 +635,7 @@ async def test_the_roster_follows_the_epoch(tmp_path: Path, monkeypatch: pytest.
     )
     monkeypatch.setattr(daemon.sync, "advance", lambda _: None)
     monkeypatch.setattr(daemon.permission, "note", lambda *_: None)
+    monkeypatch.setattr(daemon.snapshots, "note", lambda _: None)
     monkeypatch.setattr(daemon, "signatures", SimpleNamespace(note=lambda *_: None))
     own = {PeerId(validator.node_key) for validator in daemon.executor.record.validators}
     assert not daemon.broadcast.is_observed

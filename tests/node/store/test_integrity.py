@@ -6,6 +6,7 @@ from pathlib import Path
 
 import pytest
 
+from node.common.progress import reporting
 from node.store.blocks import GENESIS_KEY
 from node.store.integrity import FINDINGS_MAX, CheckReport, Finding, check_store
 from node.store.store import Store
@@ -44,9 +45,10 @@ def store(tmp_path: Path) -> Iterator[Store]:
 
 def test_a_sound_store(store: Store) -> None:
     seen: list[int] = []
-    report = check_store(store, on_height=seen.append)
+    with reporting(lambda step, done, total: seen.append(done)):
+        report = check_store(store)
     assert report == CheckReport(BLOCKS_MADE, 0, 2 * BLOCKS_MADE, 2, 2 + BLOCKS_MADE, ())  # type: ignore[arg-type]
-    assert report.is_sound and seen == list(range(1, BLOCKS_MADE + 1))
+    assert report.is_sound and seen == [*range(1, BLOCKS_MADE + 1), BLOCKS_MADE]
 
 
 def test_an_empty_chain_is_sound(tmp_path: Path) -> None:

@@ -10,6 +10,10 @@ from tests.protocol.contracts.test_shares_rounding import make_holders
 from tests.protocol.ledger_world import ALICE, BOB, NONE
 
 
+def as_job(call):
+    return Case((call,), (), "sched:shares")
+
+
 def test_one_request_more_than_a_run_takes_is_paid_on_the_same_day():
     coop = make_holders(1, 2 * queue.DAILY_ITEMS)
     coop.do(BOB, *[shares.request(BOB, class_=1, shares=1)] * queue.DAILY_ITEMS)
@@ -23,7 +27,7 @@ def test_a_whole_run_of_deferred_requests_holds_up_nobody(monkeypatch):
     plant(monkeypatch, queue, "_pay", 1, break_invariant)
     coop = make_holders(3, 6)
     coop.do(BOB, shares.request(BOB, class_=1, shares=2))
-    keep_gas_case(coop, Case((shares.redeem_rest(class_=1, after=1, actor=NONE),), (), "sched:shares"))
+    keep_gas_case(coop, as_job(shares.redeem_rest(class_=1, after=1, actor=NONE)))
     pass_night(coop)
     assert (coop.free(ALICE), coop.free(BOB)) == (0, 2 * PAR)
     monkeypatch.undo()

@@ -22,6 +22,8 @@ from node.gateway.server import WEBSOCKETS_MAX
 from node.wallet.activation import DESK, letter_policy
 from protocol import params
 from protocol.chain.validators import EngineKind, EpochRecord
+from protocol.contracts.bank.payout_records import BULK_PAYOUTS_MAX
+from protocol.contracts.bank.payroll_records import SCHEDULE_ROWS_MAX
 from protocol.contracts.charging.records import CHARGE_BANDS_MAX, CHARGES_MAX
 from protocol.contracts.lending.clearing import CLEARING_DAYS
 from protocol.contracts.lending.records import BACKDATE_DAYS_MAX, LOANS_OPEN_MAX
@@ -179,6 +181,8 @@ def test_the_limits() -> None:
         "Open proposals of a member": OPEN_PER_MEMBER_MAX,
         "Candidates in an election": CANDIDATES_MAX,
         "Seats in an election": SEATS_MAX,
+        "Pay-outs in one batch": BULK_PAYOUTS_MAX,
+        "Rows of a payroll schedule": SCHEDULE_ROWS_MAX,
         "Members in an import": MEMBERS_MAX,
         "Megabytes of statement files in one import, unpacked": DOWNLOAD_BYTES_MAX // 1_000_000,
         "Cells of a CSV file or a workbook": CELLS_MAX,

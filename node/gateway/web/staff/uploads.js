@@ -10,8 +10,8 @@ const single = new Set(); // commitments, in hex without the prefix
  * @param {object} params
  */
 export async function putItem(method, params) {
-  const stored = await call(method, params);
-  if (stored.commitment && stored.copies < 2) single.add(stored.commitment.slice(2));
+  const stored = await call(method, params); // This is null until the last part of a file.
+  if (stored?.commitment && stored.copies < 2) single.add(stored.commitment.slice(2));
   return stored;
 }
 
